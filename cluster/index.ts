@@ -12,7 +12,7 @@ export {
 } from './membership.ts'
 export { MAX_META_BYTES, MetaTooLargeError } from './messages.ts'
 export { gossipKey } from './sealed-datagram.ts'
-export { SwimMembership, type SwimMembershipParts } from './swim-membership.ts'
+export { SwimMembership, type SwimMembershipDeps } from './swim-membership.ts'
 export { type Clock, DEFAULT_TIMING, type Timing } from './timing.ts'
 export { BindError, type Transport, UdpTransport } from './transport.ts'
 export { listens, type TcpFallback, tryPort } from './tcp-fallback.ts'

@@ -9,7 +9,7 @@ const ALIVE = 0
 /** The number of an acknowledgement that only carries updates; probes have higher numbers. */
 export const NO_SEQ = 0
 
-interface ProbesParts {
+interface ProbesDeps {
   readonly swim: Swim
   readonly timing: Timing
   readonly monotonic: () => number
@@ -27,19 +27,19 @@ interface ProbesParts {
  * local health of Lifeguard (Dadgar, Phillips, Currey 2018).
  */
 export class Probes {
-  readonly #parts: ProbesParts
+  readonly #deps: ProbesDeps
   readonly #roundTrips = new Map<string, number>()
   /** The factor of the interval and the timeouts: 1 to `maxSlowdown`. */
   #slowdown = 1
   #intervalsSinceProbe = 0
 
-  constructor(parts: ProbesParts) {
-    this.#parts = parts
+  constructor(deps: ProbesDeps) {
+    this.#deps = deps
   }
 
   /** Replaces the probe of swim. Call it before swim starts. */
   install(): void {
-    const { failureDetector, membership } = this.#parts.swim
+    const { failureDetector, membership } = this.#deps.swim
     failureDetector.seq = randomInt(NO_SEQ + 1, 2 ** 31)
     failureDetector.ping = () => {
       this.#intervalsSinceProbe += 1
@@ -52,7 +52,7 @@ export class Probes {
 
   /** Notes a sign that this member is slow or loses datagrams. */
   slowDown(): void {
-    this.#slowdown = Math.min(this.#slowdown + 1, this.#parts.timing.maxSlowdown)
+    this.#slowdown = Math.min(this.#slowdown + 1, this.#deps.timing.maxSlowdown)
   }
 
   /** Returns the round-trip time of the last direct probe of a member in ms. */
@@ -66,7 +66,7 @@ export class Probes {
   }
 
   async #probe(host: string): Promise<void> {
-    const { swim, timing, monotonic, probeByTcp, onSilent } = this.#parts
+    const { swim, timing, monotonic, probeByTcp, onSilent } = this.#deps
     const incarnation = swim.membership.get(host)?.incarnation
     if (incarnation === undefined) return
     const sentAt = monotonic()
@@ -97,7 +97,7 @@ export class Probes {
   }
 
   #relaysTo(silent: string): readonly string[] {
-    const { swim, timing } = this.#parts
+    const { swim, timing } = this.#deps
     return swim.membership
       .random(Infinity)
       .filter(({ host, state }) => host !== silent && state === ALIVE)
@@ -107,7 +107,7 @@ export class Probes {
 
   /** Returns whether a member acknowledges a ping within `ms`. Never resolves if swim stops meanwhile. */
   #ping(host: string, ms: number, relay?: string): Promise<boolean> {
-    const { failureDetector, net } = this.#parts.swim
+    const { failureDetector, net } = this.#deps.swim
     const seq = failureDetector.seq++
     return new Promise((resolve) => {
       failureDetector.seqToCallback[seq] = () => resolve(true)

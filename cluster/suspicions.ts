@@ -16,7 +16,7 @@ interface Suspicion {
   heldUntil: number
 }
 
-interface SuspicionsParts {
+interface SuspicionsDeps {
   readonly timing: Timing
   readonly monotonic: () => number
   /** Returns the size of the cluster. */
@@ -34,20 +34,20 @@ interface SuspicionsParts {
  * shrinks when other members confirm the suspicion, and the suspect is notified repeatedly.
  */
 export class Suspicions {
-  readonly #parts: SuspicionsParts
+  readonly #deps: SuspicionsDeps
   readonly #suspicions = new Map<string, Suspicion>()
 
-  constructor(parts: SuspicionsParts) {
-    this.#parts = parts
+  constructor(deps: SuspicionsDeps) {
+    this.#deps = deps
   }
 
   /** Starts the timeout for a suspected member. */
   start(host: string, incarnation: number): void {
-    const { timing, monotonic, warn } = this.#parts
+    const { timing, monotonic, warn } = this.#deps
     const running = this.#suspicions.get(host)
     if (running && running.incarnation >= incarnation) return
     this.end(host)
-    const members = this.#parts.members()
+    const members = this.#deps.members()
     // Most suspicions end earlier, and then need no connection.
     const half = suspicionTimeout(members, timing) / 2
     const suspicion: Suspicion = {
@@ -71,7 +71,7 @@ export class Suspicions {
     if (suspicion?.incarnation !== incarnation) return false
     const { accusers, members } = suspicion
     if (accusers.has(accuser)) return false
-    if (accusers.size > confirmationsWanted(members, this.#parts.timing)) return false
+    if (accusers.size > confirmationsWanted(members, this.#deps.timing)) return false
     accusers.add(accuser)
     this.#arm(host, suspicion)
     return true
@@ -100,7 +100,7 @@ export class Suspicions {
   }
 
   async #checkPort(host: string, suspicion: Suspicion, ms: number): Promise<void> {
-    const { listens, timing } = this.#parts
+    const { listens, timing } = this.#deps
     if (!(await listens(host, ms)) || this.#suspicions.get(host) !== suspicion) return
     this.#hold(host, suspicion, suspicion.since + timing.stallTimeout)
   }
@@ -111,7 +111,7 @@ export class Suspicions {
   }
 
   #arm(host: string, suspicion: Suspicion): void {
-    const { timing, monotonic, stalled, expire } = this.#parts
+    const { timing, monotonic, stalled, expire } = this.#deps
     const { since, members, accusers, hasVerdict, heldUntil } = suspicion
     const confirmations = hasVerdict ? Infinity : Math.max(0, accusers.size - 1)
     const end = Math.max(since + suspicionTimeout(members, timing, confirmations), heldUntil)

@@ -21,7 +21,7 @@ const FRAMING_BYTES = 8
 const MAX_MEMBERS = 1000
 
 /** Dependencies of the core. */
-interface SwimCoreParts {
+interface SwimCoreDeps {
   readonly host: string
   readonly meta: WireMeta
   readonly incarnation: number
@@ -46,16 +46,16 @@ export class SwimCore {
   readonly #swim: Swim
   readonly #timing: Timing
   readonly #suspicions: Suspicions
-  readonly #parts: SwimCoreParts
+  readonly #deps: SwimCoreDeps
   readonly #probes: Probes
   /** When members were marked as gone, by address and the monotonic clock. */
   readonly #goneSince = new Map<string, number>()
   #isStopped = false
   #refutes = true
 
-  constructor(parts: SwimCoreParts) {
-    const { host, meta, incarnation, timing, stalled, monotonic } = parts
-    this.#parts = parts
+  constructor(deps: SwimCoreDeps) {
+    const { host, meta, incarnation, timing, stalled, monotonic } = deps
+    this.#deps = deps
     this.#timing = timing
     this.#swim = new Swim({
       codec: 'json',
@@ -76,7 +76,7 @@ export class SwimCore {
       members: () => this.#swim.membership.size(true),
       listens: async (suspect, ms) => {
         const record = this.#recordOf(suspect)
-        return record !== undefined && parts.listens(record.meta.u, ms)
+        return record !== undefined && deps.listens(record.meta.u, ms)
       },
       warn: (suspect) => this.#warn(suspect),
       expire: (suspect, since) => this.#fail(suspect, since),
@@ -125,7 +125,7 @@ export class SwimCore {
     if (type === 'ping' || type === 'ack') return undefined
     const host = type === 'pingreq' ? data.destination : data.host
     const { hostToMember, hostToFaulty } = this.#swim.membership
-    if (host === this.#parts.host || host in hostToMember || host in hostToFaulty) return undefined
+    if (host === this.#deps.host || host in hostToMember || host in hostToFaulty) return undefined
     if (type === 'pingreq') return 'unknown-destination'
     return this.records().length < MAX_MEMBERS ? undefined : 'too-many-members'
   }
@@ -137,14 +137,14 @@ export class SwimCore {
     else this.#swim.net.emit(type, data, from)
     // Refute false updates about this node directly to their sender, which may consider this node
     // gone and would then not gossip to it.
-    const accused = type === 'update' && data.host === this.#parts.host && data.state !== ALIVE
+    const accused = type === 'update' && data.host === this.#deps.host && data.state !== ALIVE
     const refuted = this.#swim.membership.local.incarnation !== incarnation
     if (this.#refutes && (accused || refuted)) this.#send(this.local, from)
   }
 
   /** Returns the update about this node, which refutes `record` if necessary. Undefined for a record of another member. */
   answer(record: Update): Update | undefined {
-    if (this.#isStopped || record.host !== this.#parts.host) return undefined
+    if (this.#isStopped || record.host !== this.#deps.host) return undefined
     this.#apply(record)
     return this.local
   }
@@ -181,13 +181,13 @@ export class SwimCore {
 
   /** Removes the members that have been gone for long enough. */
   removeGone(): void {
-    const hosts = removable(this.records(), this.#goneSince, this.#parts.monotonic(), this.#timing)
+    const hosts = removable(this.records(), this.#goneSince, this.#deps.monotonic(), this.#timing)
     for (const host of hosts) {
       delete this.#swim.membership.hostToFaulty[host]
       this.#goneSince.delete(host)
       this.#probes.forget(host)
     }
-    if (hosts.length > 0) this.#parts.onUpdate()
+    if (hosts.length > 0) this.#deps.onUpdate()
   }
 
   /** Returns the round-trip time of the last direct probe of a member in ms. */
@@ -200,18 +200,18 @@ export class SwimCore {
     net.udpSocket.close()
     net.listen = (callback) => callback()
     net.close = () => {}
-    net.sendBuffer = (buffer, host) => this.#parts.send(buffer, host)
+    net.sendBuffer = (buffer, host) => this.#deps.send(buffer, host)
   }
 
   /** Starts the timeout of each suspicion. swim would set none for suspicions from other members. */
   #followUpdates(): void {
     this.#swim.membership.on('update', ({ host, state, incarnation }: Update) => {
-      if (host === this.#parts.host) return
+      if (host === this.#deps.host) return
       if (state === SUSPECT) this.#suspicions.start(host, incarnation)
       else this.#suspicions.end(host)
-      if (state === GONE) this.#goneSince.set(host, this.#parts.monotonic())
+      if (state === GONE) this.#goneSince.set(host, this.#deps.monotonic())
       else this.#goneSince.delete(host)
-      this.#parts.onUpdate()
+      this.#deps.onUpdate()
     })
   }
 
@@ -223,7 +223,7 @@ export class SwimCore {
       all(hasLocal, hasFaulty).map((record) => {
         const since = this.#goneSince.get(record.host)
         if (since === undefined) return record
-        return { ...record, goneFor: Math.ceil(this.#parts.monotonic() - since) }
+        return { ...record, goneFor: Math.ceil(this.#deps.monotonic() - since) }
       })
   }
 
@@ -232,7 +232,7 @@ export class SwimCore {
     if (this.#isStopped) return
     const { membership } = this.#swim
     const { host, state, incarnation, accuser } = update
-    if (host === this.#parts.host) {
+    if (host === this.#deps.host) {
       if (state !== ALIVE && incarnation >= membership.local.incarnation) this.#probes.slowDown()
       membership.onUpdate(update)
     } else if (state === GONE && !membership.get(host)) {
@@ -255,13 +255,13 @@ export class SwimCore {
     const { reapLeftAfter, reapFailedAfter } = this.#timing
     if (goneFor >= (hasLeft(update) ? reapLeftAfter : reapFailedAfter)) return
     hostToFaulty[host] = new SwimMember(update)
-    this.#goneSince.set(host, this.#parts.monotonic() - goneFor)
-    this.#parts.onUpdate()
+    this.#goneSince.set(host, this.#deps.monotonic() - goneFor)
+    this.#deps.onUpdate()
   }
 
   async #probeByTcp(host: string): Promise<boolean> {
     const record = this.#recordOf(host)
-    const answer = record && (await this.#parts.exchange(record))
+    const answer = record && (await this.#deps.exchange(record))
     if (answer?.host !== host) return false
     this.#apply(answer)
     return true
@@ -271,8 +271,8 @@ export class SwimCore {
   #accuse(host: string, incarnation: number): void {
     const { membership } = this.#swim
     const record = this.#recordOf(host)
-    if (this.#isStopped || record?.incarnation !== incarnation || this.#parts.stalled()) return
-    const accuser = this.#parts.host
+    if (this.#isStopped || record?.incarnation !== incarnation || this.#deps.stalled()) return
+    const accuser = this.#deps.host
     const accusation: Update = { ...record, state: SUSPECT, accuser }
     membership.onUpdate(accusation)
     if (!this.#suspicions.confirm(host, incarnation, accuser)) return

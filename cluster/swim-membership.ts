@@ -33,7 +33,7 @@ import {
 import { changesBetween, syncTargets, type View, viewOf } from './view.ts'
 
 /** Dependencies of gossip membership. */
-export interface SwimMembershipParts {
+export interface SwimMembershipDeps {
   readonly name: string
   /** Unique for each start of the node. */
   readonly bootId: string
@@ -63,7 +63,7 @@ export interface SwimMembershipParts {
 
 /** Implements membership with SWIM gossip over encrypted datagrams. */
 export class SwimMembership extends EventEmitter<MembershipEvents> implements Membership {
-  readonly #parts: SwimMembershipParts
+  readonly #deps: SwimMembershipDeps
   readonly #timing: Timing
   readonly #clock: Clock
   readonly #channel: MessageChannel
@@ -83,10 +83,10 @@ export class SwimMembership extends EventEmitter<MembershipEvents> implements Me
   #nextSync: NodeJS.Timeout | undefined
 
   /** Throws a MetaTooLargeError, a TypeError or a RangeError that names the invalid value. */
-  constructor(parts: SwimMembershipParts) {
+  constructor(deps: SwimMembershipDeps) {
     super()
-    const { transport, keys, label, meta, timing = {}, clock = systemClock } = parts
-    this.#parts = parts
+    const { transport, keys, label, meta, timing = {}, clock = systemClock } = deps
+    this.#deps = deps
     this.#timing = timingWith(timing)
     this.#clock = clock
     this.#channel = new MessageChannel({ transport, keys, label, clock })
@@ -97,7 +97,7 @@ export class SwimMembership extends EventEmitter<MembershipEvents> implements Me
   }
 
   get local(): Member {
-    const { name, bootId, url } = this.#parts
+    const { name, bootId, url } = this.#deps
     return {
       name,
       bootId,
@@ -114,7 +114,7 @@ export class SwimMembership extends EventEmitter<MembershipEvents> implements Me
   }
 
   get(name: string): Member | undefined {
-    return name === this.#parts.name ? this.local : this.#view.get(name)
+    return name === this.#deps.name ? this.local : this.#view.get(name)
   }
 
   async join(): Promise<void> {
@@ -125,7 +125,7 @@ export class SwimMembership extends EventEmitter<MembershipEvents> implements Me
       receive: (messages, from) => this.#receive(messages, from),
       problem: (error) => void this.emit('problem', error),
     })
-    const reachable = reachableAddress(bound, this.#parts.advertise)
+    const reachable = reachableAddress(bound, this.#deps.advertise)
     if (!reachable || this.#left) {
       await this.#channel.close()
       if (this.#left) return
@@ -145,7 +145,7 @@ export class SwimMembership extends EventEmitter<MembershipEvents> implements Me
       stalled: () => this.#guard.stalled(),
       send: (payload, to) => this.#channel.send(payload, to),
       exchange: (record) => this.#exchange(record),
-      listens: async (url, ms) => this.#parts.tcp?.listens(url, ms) ?? false,
+      listens: async (url, ms) => this.#deps.tcp?.listens(url, ms) ?? false,
       onUpdate: () => this.#onUpdate(),
     })
     this.#core.start()
@@ -229,8 +229,8 @@ export class SwimMembership extends EventEmitter<MembershipEvents> implements Me
   }
 
   async #sync(): Promise<void> {
-    const seeds = await askSeeds(this.#parts.seeds, {
-      lookup: this.#parts.lookup ?? resolveName,
+    const seeds = await askSeeds(this.#deps.seeds, {
+      lookup: this.#deps.lookup ?? resolveName,
       problem: (error) => void this.emit('problem', error),
     })
     if (this.#left) return
@@ -246,7 +246,7 @@ export class SwimMembership extends EventEmitter<MembershipEvents> implements Me
   async #exchange(record: Update): Promise<Update | undefined> {
     const { n: name, u: url } = record.meta
     const { indirectProbeTimeout, maxSlowdown } = this.#timing
-    const answer = await this.#parts.tcp
+    const answer = await this.#deps.tcp
       ?.probe({ name, url }, this.#channel.sealUpdate(record), indirectProbeTimeout * maxSlowdown)
       .catch(() => undefined)
     return answer && this.#channel.openUpdate(answer)
@@ -264,7 +264,7 @@ export class SwimMembership extends EventEmitter<MembershipEvents> implements Me
     if (!this.#isOutdated || this.#left) return
     this.#isOutdated = false
     const records = this.#core?.records() ?? []
-    const { name } = this.#parts
+    const { name } = this.#deps
     const before = this.#view
     this.#view = viewOf(records.filter(({ meta }) => meta.n !== name))
     const namesake = viewOf(records.filter(({ meta }) => meta.n === name)).get(name)

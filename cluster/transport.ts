@@ -164,7 +164,7 @@ export type Lookup = (name: string) => Promise<readonly { address: string }[]>
 export const resolveName: Lookup = (name) => systemLookup(name, { all: true })
 
 /** Dependencies of resolving seeds. `problem` is called for each unusable seed. */
-interface SeedParts {
+interface SeedDeps {
   readonly lookup: Lookup
   readonly problem: (error: Error) => void
 }
@@ -173,11 +173,11 @@ interface SeedParts {
  * Returns the current addresses of the seeds. Never rejects, because a cluster works without its
  * seeds.
  */
-export async function askSeeds(seeds: Seeds, parts: SeedParts): Promise<readonly string[]> {
+export async function askSeeds(seeds: Seeds, deps: SeedDeps): Promise<readonly string[]> {
   try {
-    return await resolveSeeds(await seeds(), parts)
+    return await resolveSeeds(await seeds(), deps)
   } catch (cause) {
-    parts.problem(new Error('cannot get the seeds of the cluster', { cause }))
+    deps.problem(new Error('cannot get the seeds of the cluster', { cause }))
     return []
   }
 }
@@ -188,7 +188,7 @@ export async function askSeeds(seeds: Seeds, parts: SeedParts): Promise<readonly
  */
 async function resolveSeeds(
   seeds: readonly string[],
-  { lookup, problem }: SeedParts,
+  { lookup, problem }: SeedDeps,
 ): Promise<readonly string[]> {
   const found = await Promise.all(
     seeds.map(async (seed) => {

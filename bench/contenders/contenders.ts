@@ -41,9 +41,9 @@ export class Contenders {
   readonly #workplace: Workplace
   readonly #running = new Map<ContenderName, Contender>()
 
-  constructor(parts: { workplace: Workplace; upstreams: Upstreams }) {
-    this.#workplace = parts.workplace
-    this.upstreams = parts.upstreams
+  constructor(deps: { workplace: Workplace; upstreams: Upstreams }) {
+    this.#workplace = deps.workplace
+    this.upstreams = deps.upstreams
   }
 
   /** Returns these contenders, and starts them if necessary. */

@@ -14,7 +14,7 @@ const AT_ONCE = 6
 /** How long the benchmark waits for WebSockets to close and for jobs to expire, in ms. */
 const PATIENCE_MS = 150_000
 
-interface ScenarioParts {
+interface ScenarioDeps {
   readonly cluster: ThreeNodes
   readonly plan: LoadPlan
   readonly say: (text: string) => void
@@ -22,16 +22,16 @@ interface ScenarioParts {
 
 /** Fills a cluster with people and their sessions, measures it at each step, and empties it again. */
 export class Scenario {
-  readonly #parts: ScenarioParts
+  readonly #deps: ScenarioDeps
   readonly #people: Person[] = []
 
-  constructor(parts: ScenarioParts) {
-    this.#parts = parts
+  constructor(deps: ScenarioDeps) {
+    this.#deps = deps
   }
 
   /** Runs all steps. Throws if a request or a session fails. */
   async run(): Promise<LoadMeasurements> {
-    const { sizes } = this.#parts.plan
+    const { sizes } = this.#deps.plan
     await this.#warmUp()
     const empty = await this.#rest()
     const small = await this.#measureAt(sizes[0])
@@ -40,13 +40,13 @@ export class Scenario {
     const classSeconds = await this.#startClass()
     await this.#empty()
     await this.#jobsExpired()
-    const emptied = await this.#rest(this.#parts.plan.idleSeconds / 2)
+    const emptied = await this.#rest(this.#deps.plan.idleSeconds / 2)
     return { empty, small, large, sockets, classSeconds, emptied, refusals: refusals.count }
   }
 
   /** Runs all code once, so that the base line contains it and the first size does not pay for compiling it. */
   async #warmUp(): Promise<void> {
-    const [size] = this.#parts.plan.sizes
+    const [size] = this.#deps.plan.sizes
     await this.#growTo(size / 2)
     const sockets = new BrowserSockets()
     await sockets.open(this.#people, size)
@@ -56,7 +56,7 @@ export class Scenario {
 
   /** Measures the last starts before this size, and then the idle cluster. Both sizes measure as many starts. */
   async #measureAt(size: number): Promise<AtSize> {
-    const { cluster, plan } = this.#parts
+    const { cluster, plan } = this.#deps
     const count = plan.sizes[0] * 0.8
     await this.#growTo(size - count)
     const from = await readCluster(cluster)
@@ -67,8 +67,8 @@ export class Scenario {
     return { size, starts, rest: await this.#rest() }
   }
 
-  async #rest(seconds = this.#parts.plan.idleSeconds): Promise<Rest> {
-    const { cluster, say } = this.#parts
+  async #rest(seconds = this.#deps.plan.idleSeconds): Promise<Rest> {
+    const { cluster, say } = this.#deps
     say(`measuring the idle cluster with ${this.#people.length * SESSIONS_PER_USER} sessions`)
     const from = await readCluster(cluster)
     await delay(seconds * 1000)
@@ -77,7 +77,7 @@ export class Scenario {
   }
 
   async #webSockets(): Promise<LoadMeasurements['sockets']> {
-    const { cluster, plan, say } = this.#parts
+    const { cluster, plan, say } = this.#deps
     const open = () => sumOfMetric(cluster, 'atelier_websockets')
     say(`opening ${plan.webSockets} WebSockets`)
     const sockets = new BrowserSockets()
@@ -101,7 +101,7 @@ export class Scenario {
 
   /** Returns the seconds from the first sign-in until all members of a class have loaded a page of their session. */
   async #startClass(): Promise<number> {
-    const { plan, say } = this.#parts
+    const { plan, say } = this.#deps
     say(`starting a class of ${plan.classSize}`)
     const begin = performance.now()
     await Promise.all(this.#newcomers(plan.classSize).map((arrive) => arrive(1)))
@@ -112,13 +112,13 @@ export class Scenario {
     const newcomers = this.#newcomers(size / SESSIONS_PER_USER - this.#people.length)
     await inParallel(AT_ONCE, newcomers, async (arrive) => {
       await arrive(SESSIONS_PER_USER)
-      this.#parts.say(`${this.#people.length * SESSIONS_PER_USER} of ${size} sessions`)
+      this.#deps.say(`${this.#people.length * SESSIONS_PER_USER} of ${size} sessions`)
     })
   }
 
   /** Returns a function for each of the next people, with which that person arrives and starts sessions. */
   #newcomers(count: number): ((sessions: number) => Promise<void>)[] {
-    const { cluster, plan } = this.#parts
+    const { cluster, plan } = this.#deps
     const names = accountNames(plan).slice(this.#people.length, this.#people.length + count)
     return names.map((name, index) => async (sessions) => {
       const port = cluster.servers[index % cluster.servers.length]?.port ?? 0
@@ -129,7 +129,7 @@ export class Scenario {
   }
 
   async #empty(): Promise<void> {
-    const { say } = this.#parts
+    const { say } = this.#deps
     const people = this.#people.splice(0)
     // A stop mostly waits for the next check of the job.
     await inParallel(4 * AT_ONCE, people, async (person, index) => {
@@ -139,7 +139,7 @@ export class Scenario {
   }
 
   async #jobsExpired(): Promise<void> {
-    const { cluster, say } = this.#parts
+    const { cluster, say } = this.#deps
     say('waiting until the ended jobs expire')
     const files = () =>
       cluster.servers.flatMap(({ directory }) => readdirSync(join(directory, 'jobs')))

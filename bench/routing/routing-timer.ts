@@ -14,7 +14,7 @@ import { createLog } from '../../src/log.ts'
 import { peersOf } from '../contenders/bench-node.ts'
 import { SealedHops } from '../../src/nodes/peers/sealed-hops.ts'
 import type { SessionFacts } from '../../src/gateway/proxy/target.ts'
-import { parseRoute, type RouteParts, resolveTarget } from '../../src/gateway/proxy/route.ts'
+import { parseRoute, type RouteDeps, resolveTarget } from '../../src/gateway/proxy/route.ts'
 import { PeerTargets, SessionTargets } from '../../src/gateway/proxy/targets.ts'
 import { SessionCache } from '../../src/sessions/session-cache.ts'
 import { NO_APPS, NO_SSH, sessionsFor } from '../contenders/bench-sessions.ts'
@@ -25,10 +25,10 @@ const REPEATS = 50_000
 /** Measures routing decisions, which the data plane makes before it forwards a request. */
 export class RoutingTimer {
   readonly #requests: readonly IncomingMessage[]
-  readonly #parts: RouteParts
+  readonly #deps: RouteDeps
 
-  private constructor(parts: RouteParts, requests: readonly IncomingMessage[]) {
-    this.#parts = parts
+  private constructor(deps: RouteDeps, requests: readonly IncomingMessage[]) {
+    this.#deps = deps
     this.#requests = requests
   }
 
@@ -80,7 +80,7 @@ export class RoutingTimer {
       if (request === undefined) throw new Error('no request')
       const route = parseRoute(request.url ?? '')
       if (route.kind === 'redirect') throw new Error('no session')
-      await resolveTarget(request, 'request', route, this.#parts)
+      await resolveTarget(request, 'request', route, this.#deps)
     }
     return Number(process.hrtime.bigint() - start) / REPEATS
   }

@@ -28,7 +28,7 @@ export type StreamOf<O extends StreamOperation> = Omit<EventStream, 'send'> & {
 /** Sends events to a stream that a request has opened. */
 type FollowOf<O extends StreamOperation> = (stream: StreamOf<O>) => void
 
-interface ApiParts {
+interface ApiDeps {
   /** Identifies the user; throws NOT_SIGNED_IN. */
   readonly signedIn: Middleware<SignedIn>
   /** Counts the requests of an authenticated user; throws TOO_MANY_REQUESTS. */
@@ -57,12 +57,12 @@ interface ApiParts {
  * handler and documents it.
  */
 export class Api {
-  readonly #parts: ApiParts
+  readonly #deps: ApiDeps
   readonly #operations: AddedOperation[] = []
   readonly #router = new Router<SignedIn>({ prefix: '/api/v1' })
 
-  constructor(parts: ApiParts) {
-    this.#parts = parts
+  constructor(deps: ApiDeps) {
+    this.#deps = deps
   }
 
   /** The operations added so far. */
@@ -104,10 +104,10 @@ export class Api {
       const { user } = ctx.state
       const follow = await handler({ ...requestOf(operation, ctx), ...known(ctx.state) })
       const stream = eventStream(ctx)
-      this.#parts.openStreams.opened(user, stream)
+      this.#deps.openStreams.opened(user, stream)
       // Runs even if the node is already stopping: a client that lost its stream reconnects on the
       // same connection.
-      const stopped = addAbortListener(this.#parts.stopping, () => stream.end())
+      const stopped = addAbortListener(this.#deps.stopping, () => stream.end())
       stream.signal.addEventListener('abort', () => stopped[Symbol.dispose]())
       follow({
         ...stream,
@@ -128,8 +128,8 @@ export class Api {
   ): void {
     this.#operations.push({ ...operation, scope })
     const path = operation.path.replaceAll(/\{(\w+)\}/g, ':$1')
-    const { signedIn, limited, atHolder, atJobsNode, atFallbackNode } = this.#parts
-    const readBody = operation.readBody ?? this.#parts.readBody
+    const { signedIn, limited, atHolder, atJobsNode, atFallbackNode } = this.#deps
+    const readBody = operation.readBody ?? this.#deps.readBody
     // Signing in and out needs neither database nor Launcher, and must take effect on the node that
     // gets the request.
     const mayFallBack = scope !== null && operation.atHolder === undefined
@@ -139,10 +139,10 @@ export class Api {
     const before =
       scope === null
         ? []
-        : [signedIn, limited, allowed(scope, operation), this.#parts.audited(operation)]
+        : [signedIn, limited, allowed(scope, operation), this.#deps.audited(operation)]
     if (operation.administrators) before.push(administratorsOnly)
     if (operation.ownPagesOnly) before.push(ownPagesOnly)
-    if (operation.needsTerms) before.push(withTerms(this.#parts))
+    if (operation.needsTerms) before.push(withTerms(this.#deps))
     if (operation.atHolder) before.push(operation.atHolder === 'job' ? atJobsNode : atHolder)
     if (operation.forward) first.unshift(operation.forward)
     this.#router.register(path, [operation.method], [...first, ...before, handle])
@@ -157,7 +157,7 @@ function allowed(scope: Scope, { right, fromSessions }: RequestShape): Middlewar
   }
 }
 
-function withTerms({ requireTerms }: ApiParts): Middleware<SignedIn> {
+function withTerms({ requireTerms }: ApiDeps): Middleware<SignedIn> {
   return async ({ state }, next) => {
     if (state.origin?.means === 'browser') await requireTerms(state.user)
     await next()

@@ -5,12 +5,12 @@ import { samlReturn } from './sign-in/saml-return.ts'
 import type { SignInWays } from './sign-in/sign-in-ways.ts'
 import type { Log } from '../log.ts'
 import type { Api } from './api.ts'
-import { type AssetParts, assetsElsewhere } from './assets-elsewhere.ts'
+import { type AssetDeps, assetsElsewhere } from './assets-elsewhere.ts'
 import { manual } from './manual.ts'
 import { errorAnswers, genuineHops, ownOrigin } from './middleware.ts'
-import { type PageKeyParts, type PageParts, pages } from './pages.ts'
+import { type PageKeyDeps, type PageDeps, pages } from './pages.ts'
 
-interface ControlParts extends AssetParts, PageParts, PageKeyParts {
+interface ControlDeps extends AssetDeps, PageDeps, PageKeyDeps {
   readonly api: Pick<Api, 'middleware'>
   /** The routes outside the API, which need no sign-in. */
   readonly openRouter: Router
@@ -24,9 +24,9 @@ interface ControlParts extends AssetParts, PageParts, PageKeyParts {
  * Builds the control plane (pages and API). The middleware is listed in the order in which requests
  * pass through it.
  */
-export function controlApp(parts: ControlParts): Koa {
-  const { api, openRouter, peerRouter, peerAssets, webDirectory, log } = parts
-  const { isFromPeer, clientOf, ways, signIns, pageKeys } = parts
+export function controlApp(deps: ControlDeps): Koa {
+  const { api, openRouter, peerRouter, peerAssets, webDirectory, log } = deps
+  const { isFromPeer, clientOf, ways, signIns, pageKeys } = deps
   const app = new Koa()
   app.silent = true
 

@@ -5,7 +5,7 @@ import { FailureLimit, RateLimit } from './rate-limit.ts'
 import { ASSET_CACHING } from './pages.ts'
 
 /** Access to assets that this node does not have. */
-export interface AssetParts {
+export interface AssetDeps {
   readonly peerAssets: {
     /** Returns an asset that was fetched before. */
     kept(name: string): Buffer | undefined
@@ -30,7 +30,7 @@ const IN_VAIN = 60
  * one node and its scripts from another. A request from another node causes no search, to avoid
  * loops.
  */
-export function assetsElsewhere({ peerAssets, isFromPeer, clientOf }: AssetParts): Middleware {
+export function assetsElsewhere({ peerAssets, isFromPeer, clientOf }: AssetDeps): Middleware {
   const failures = new FailureLimit({
     limit: new RateLimit({ perMinute: () => IN_VAIN }),
     clientOf,

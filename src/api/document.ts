@@ -3,7 +3,7 @@ import type { SignInCookie } from '../auth/credentials.ts'
 import type { Api } from './api.ts'
 import { apiDocument } from './api-document.ts'
 
-export interface DocumentParts {
+export interface DocumentDeps {
   readonly version: string
   readonly cookie: Pick<SignInCookie, 'name'>
 }
@@ -11,7 +11,7 @@ export interface DocumentParts {
 const documentAnswer = z.looseObject({ openapi: z.string(), paths: z.looseObject({}) })
 
 /** `GET /openapi.json`: the OpenAPI document of this API. */
-export function documentRoutes(api: Api, { version, cookie }: DocumentParts): void {
+export function documentRoutes(api: Api, { version, cookie }: DocumentDeps): void {
   let document: ReturnType<typeof apiDocument> | undefined
   api.addOpen(
     {

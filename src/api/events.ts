@@ -10,7 +10,7 @@ import type { Api } from './api.ts'
 import { idesAnswer } from './sessions/ides.ts'
 import { jobAnswer, type JobExtras, jobJson } from './jobs/job-json.ts'
 import { noticeJson, noticesAnswer } from './admin/notice-json.ts'
-import type { NoticeParts } from './admin/notices.ts'
+import type { NoticeDeps } from './admin/notices.ts'
 import { watchReachable } from './nodes/reachable-events.ts'
 import {
   maintenanceJson,
@@ -20,7 +20,7 @@ import {
   sessionJson,
 } from './sessions/session-json.ts'
 
-export interface EventParts extends NoticeParts {
+export interface EventDeps extends NoticeDeps {
   readonly sessionCache: SessionCache
   readonly reports: Pick<SessionReports, 'on' | 'off'>
   readonly ideWatch: IdeWatch
@@ -61,9 +61,9 @@ const followEvents = {
 } as const
 
 /** `GET /events`: changes to the user's sessions and jobs, the IDEs and the notices. */
-export function eventRoutes(api: Api, parts: EventParts): void {
-  const { sessionCache, reports, ideWatch, nodeNews, notices, extras } = parts
-  const { runningJobs, jobExtras } = parts
+export function eventRoutes(api: Api, deps: EventDeps): void {
+  const { sessionCache, reports, ideWatch, nodeNews, notices, extras } = deps
+  const { runningJobs, jobExtras } = deps
 
   api.addStream('read', followEvents, ({ user }) => (stream) => {
     const changed = (session: Session) => {

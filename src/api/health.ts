@@ -2,7 +2,7 @@ import type Router from '@koa/router'
 import { type Needs, readiness } from '../nodes/node-checks.ts'
 import type { FallbackNode } from '../nodes/peers/peer-client.ts'
 
-export interface HealthParts {
+export interface HealthDeps {
   readonly ready: Needs
   readonly fallbackNode: Pick<FallbackNode, 'release'>
 }
@@ -11,7 +11,7 @@ export interface HealthParts {
  * `/health`: the process responds. `/ready`: the database and the Launcher respond too, and the
  * server passes its checks, so new sessions can start.
  */
-export function healthRoutes(router: Router, { ready, fallbackNode }: HealthParts): void {
+export function healthRoutes(router: Router, { ready, fallbackNode }: HealthDeps): void {
   router.get('/health', (ctx) => {
     ctx.body = { status: 'ok' }
   })

@@ -1,12 +1,12 @@
 import { join } from 'node:path'
 import { send } from '@koa/send'
 import type { Middleware } from 'koa'
-import type { PageParts } from './pages.ts'
+import type { PageDeps } from './pages.ts'
 
 const PREFIX = '/manual'
 
 /** Serves the manual of this version. It has no data of the site, so it needs no sign-in. */
-export function manual({ webDirectory }: PageParts): Middleware {
+export function manual({ webDirectory }: PageDeps): Middleware {
   return async (ctx, next) => {
     const isRead = ctx.method === 'GET' || ctx.method === 'HEAD'
     if (!isRead || !`${ctx.path}/`.startsWith(`${PREFIX}/`)) return next()

@@ -83,7 +83,7 @@ export function allowedMethods(): Middleware {
   }
 }
 
-export interface FallbackParts {
+export interface FallbackDeps {
   readonly fallbackNode: Pick<FallbackNode, 'name' | 'find'>
   readonly apiForwarder: Pick<ApiForwarder, 'toNode'>
   readonly signIns: Pick<SignIns, 'visitor' | 'follow'>
@@ -99,14 +99,14 @@ const LACKS: readonly ErrorCode[] = ['DATABASE_UNAVAILABLE', 'LAUNCHER_UNAVAILAB
  * request that changes nothing is also forwarded after it has failed here. Requests from other
  * nodes are always answered here.
  */
-export function atFallbackNode(parts: FallbackParts): Middleware {
-  const { fallbackNode, isFromPeer, signIns } = parts
+export function atFallbackNode(deps: FallbackDeps): Middleware {
+  const { fallbackNode, isFromPeer, signIns } = deps
   return async (ctx, next) => {
     if (isFromPeer(ctx.req)) return next()
     if (
       fallbackNode.name !== undefined &&
       (await isSignedInHere(ctx, signIns)) &&
-      forward(ctx, parts)
+      forward(ctx, deps)
     ) {
       return
     }
@@ -116,7 +116,7 @@ export function atFallbackNode(parts: FallbackParts): Middleware {
       const isLack = error instanceof AtelierError && LACKS.includes(error.code)
       if (!isLack || ctx.method !== 'GET') throw error
       await fallbackNode.find()
-      if (!forward(ctx, parts)) throw error
+      if (!forward(ctx, deps)) throw error
     }
   }
 }
@@ -125,7 +125,7 @@ export function atFallbackNode(parts: FallbackParts): Middleware {
  * False if the cookie is not valid on this node: the other node may not yet know about a sign-out
  * here.
  */
-async function isSignedInHere(ctx: Context, signIns: FallbackParts['signIns']): Promise<boolean> {
+async function isSignedInHere(ctx: Context, signIns: FallbackDeps['signIns']): Promise<boolean> {
   if (isByToken(ctx.req)) return true
   const visitor = await signIns.visitor(ctx.req)
   if (visitor === undefined) return false
@@ -137,7 +137,7 @@ async function isSignedInHere(ctx: Context, signIns: FallbackParts['signIns']): 
 }
 
 /** Forwards the request. Returns false if there is no fallback node. */
-function forward(ctx: Context, { fallbackNode, apiForwarder }: FallbackParts): boolean {
+function forward(ctx: Context, { fallbackNode, apiForwarder }: FallbackDeps): boolean {
   const { name } = fallbackNode
   if (name === undefined) return false
   // The fallback node may change while the request waits.
@@ -158,12 +158,12 @@ export interface ApiForwarder {
   toNode(request: IncomingMessage, response: ServerResponse, nodeOf: () => string): void
 }
 
-export interface HolderParts {
+export interface HolderDeps {
   readonly sessions: Pick<Sessions, 'findSession' | 'getSession'>
   readonly apiForwarder: Pick<ApiForwarder, 'toHolder'>
 }
 
-export interface JobHolderParts extends Pick<HolderParts, 'apiForwarder'> {
+export interface JobHolderDeps extends Pick<HolderDeps, 'apiForwarder'> {
   /** Returns a job to its owner or an administrator. Throws JOB_NOT_FOUND. */
   readonly jobFor: (asking: SignedIn, id: string) => Promise<WorkbenchJob>
   /** True if every node can read the files of all jobs. */
@@ -189,7 +189,7 @@ export function genuineHops({
  * Forwards requests for the session `id` to the node that holds it. Later middleware runs on that
  * node only.
  */
-export function atHolder({ sessions, apiForwarder }: HolderParts): Middleware<SignedIn> {
+export function atHolder({ sessions, apiForwarder }: HolderDeps): Middleware<SignedIn> {
   return async (ctx, next) => {
     const { id } = ctx['params'] as { id: string }
     await sessions.findSession(ctx.state.user, id)
@@ -203,8 +203,8 @@ export function atHolder({ sessions, apiForwarder }: HolderParts): Middleware<Si
  * Forwards requests for the output of job `id` to the node that has the files; later middleware
  * runs there. Throws OUTPUT_REMOVED if the output was deleted.
  */
-export function atJobsNode(parts: JobHolderParts): Middleware<SignedIn> {
-  const { jobFor, jobsShared, apiForwarder } = parts
+export function atJobsNode(deps: JobHolderDeps): Middleware<SignedIn> {
+  const { jobFor, jobsShared, apiForwarder } = deps
   return async (ctx, next) => {
     const { id } = ctx['params'] as { id: string }
     const job = await jobFor(ctx.state, id)

@@ -14,18 +14,18 @@ export interface Owners {
   readonly users?: readonly string[] | undefined
 }
 
-export interface RoleParts {
+export interface RoleDeps {
   readonly roles: Pick<Roles, 'heldBy'>
 }
 
 const EVERYBODY: Reach = { has: async () => true, names: async () => undefined }
 
 /** Wraps the middleware that authenticates, and adds the caller's roles. A session and its pages have none. */
-export function withRoles(parts: RoleParts, signedIn: Middleware<SignedIn>): Middleware<SignedIn> {
+export function withRoles(deps: RoleDeps, signedIn: Middleware<SignedIn>): Middleware<SignedIn> {
   return (ctx, next) =>
     signedIn(ctx, async () => {
       const { user, role, mayUsePower } = ctx.state
-      if (role === 'user' && mayUsePower) ctx.state.roles = await parts.roles.heldBy(user)
+      if (role === 'user' && mayUsePower) ctx.state.roles = await deps.roles.heldBy(user)
       await next()
     })
 }

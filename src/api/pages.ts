@@ -11,12 +11,12 @@ import { AtelierError } from '../errors.ts'
 export const ASSET_CACHING = 'public, max-age=31536000, immutable'
 
 /** Location of the built pages. */
-export interface PageParts {
+export interface PageDeps {
   /** The output folder of Vite. */
   readonly webDirectory: string
 }
 
-export interface PageKeyParts {
+export interface PageKeyDeps {
   readonly signIns: Pick<SignIns, 'signInOf'>
   readonly pageKeys: Pick<PageKeys, 'keyOf' | 'newTicket' | 'redeem'>
 }
@@ -28,7 +28,7 @@ const TICKET = /(?:^|&)page-ticket=([\w-]*)$/
  * Serves the browser UI. Every path that is not a file gets the same page, whose own router shows
  * the right view.
  */
-export function pages({ webDirectory }: PageParts, keys: PageKeyParts): Middleware {
+export function pages({ webDirectory }: PageDeps, keys: PageKeyDeps): Middleware {
   return async (ctx) => {
     if (ctx.path.startsWith('/api/')) throw new AtelierError('NOT_FOUND')
     if (ctx.method !== 'GET' && ctx.method !== 'HEAD') throw new AtelierError('METHOD_NOT_ALLOWED')
@@ -60,7 +60,7 @@ async function sendWithKey(
   ctx: Context,
   signIn: SignIn,
   webDirectory: string,
-  { pageKeys }: PageKeyParts,
+  { pageKeys }: PageKeyDeps,
 ): Promise<void> {
   // The browser would follow the redirect outside of the window. After this refusal, it loads the page when it is needed.
   if (ctx.get('sec-purpose') !== '') throw new AtelierError('OWN_PAGES_ONLY')

@@ -89,15 +89,15 @@ function tooMany(ctx: Limited, { limit, seconds }: Left): AtelierError {
 
 /** Limits how often a client can fail with a sign-in link, password or API token. */
 export class FailureLimit {
-  readonly #parts
+  readonly #deps
 
-  constructor(parts: {
+  constructor(deps: {
     limit: Pick<RateLimit, 'reserve' | 'giveBack'>
     clientOf: (request: IncomingMessage) => { readonly address: string }
     /** Called with the client's address after each failed attempt. */
     onFailure?: (address: string) => void
   }) {
-    this.#parts = parts
+    this.#deps = deps
   }
 
   /**
@@ -105,10 +105,10 @@ export class FailureLimit {
    * many failures it throws TOO_MANY_REQUESTS without running the attempt.
    */
   async guard<T>(ctx: Limited, attempt: () => Promise<T | undefined>): Promise<T | undefined> {
-    const { address } = this.#parts.clientOf(ctx.req)
+    const { address } = this.#deps.clientOf(ctx.req)
     return this.guardKey(ctx, clientKey(address), async () => {
       const answer = await attempt()
-      if (answer === undefined) this.#parts.onFailure?.(address)
+      if (answer === undefined) this.#deps.onFailure?.(address)
       return answer
     })
   }
@@ -120,14 +120,14 @@ export class FailureLimit {
     attempt: () => Promise<T | undefined>,
   ): Promise<T | undefined> {
     // Reserve before the attempt; otherwise any number of attempts could run in parallel.
-    await this.#parts.limit.reserve(ctx, key)
+    await this.#deps.limit.reserve(ctx, key)
     let failed = false
     try {
       const answer = await attempt()
       failed = answer === undefined
       return answer
     } finally {
-      if (!failed) await this.#parts.limit.giveBack(key)
+      if (!failed) await this.#deps.limit.giveBack(key)
     }
   }
 }

@@ -10,7 +10,7 @@ import type { Spool } from './spool.ts'
 /** Maximum size of the entries that wait for the database on one node. */
 export const WAITING_BYTES = 20 * 1024 * 1024
 
-interface AuditLogParts {
+interface AuditLogDeps {
   readonly node: string
   readonly key: ChainKey
   readonly store: Pick<AuditStore, 'end' | 'append'>
@@ -30,16 +30,16 @@ export class AuditLog implements Audit, Task {
   readonly name = 'store-audit'
   readonly period = 2000
 
-  readonly #parts: Required<AuditLogParts>
+  readonly #deps: Required<AuditLogDeps>
   readonly #limits = entryLimits()
   #isDropping = false
 
-  constructor(parts: AuditLogParts) {
-    this.#parts = { now: () => new Date(), waitingBytes: WAITING_BYTES, ...parts }
+  constructor(deps: AuditLogDeps) {
+    this.#deps = { now: () => new Date(), waitingBytes: WAITING_BYTES, ...deps }
   }
 
   record(event: AuditEvent): void {
-    const { spool, log, now, waitingBytes, hint } = this.#parts
+    const { spool, log, now, waitingBytes, hint } = this.#deps
     const entry = this.#entryOf(event)
     const limit = this.#limits.get(event.action)
     if (limit?.admits(entry.actor ?? entry.user, now().getTime()) === false) return
@@ -56,7 +56,7 @@ export class AuditLog implements Audit, Task {
 
   /** Stores all waiting entries. After `signal` is aborted, it stops with the current batch. */
   async activate(signal?: AbortSignal): Promise<void> {
-    this.#recordOmitted(this.#parts.now().getTime())
+    this.#recordOmitted(this.#deps.now().getTime())
     let isDone = false
     while (!isDone && !signal?.aborted) isDone = await this.#storeBatch()
   }
@@ -65,7 +65,7 @@ export class AuditLog implements Audit, Task {
   async stop(): Promise<void> {
     this.#recordOmitted(Infinity)
     let isDone = false
-    while (!isDone && this.#parts.spool.bytes > 0) {
+    while (!isDone && this.#deps.spool.bytes > 0) {
       isDone = await this.#storeBatch().catch(() => true)
     }
   }
@@ -79,7 +79,7 @@ export class AuditLog implements Audit, Task {
 
   /** Returns true if there was nothing to store. */
   async #storeBatch(): Promise<boolean> {
-    const { store, spool, key, now, log } = this.#parts
+    const { store, spool, key, now, log } = this.#deps
     const batch = spool.oldest()
     const own = batch?.entries ?? []
     const end = await store.end({ ids: own.map(({ id }) => id), number: spool.lastSeen?.number })
@@ -103,7 +103,7 @@ export class AuditLog implements Audit, Task {
 
   /** A chain without its end is still a valid chain, so only a node's memory reveals the cut. */
   #cutOf({ found, pruned }: ChainEnd): WaitingEntry | undefined {
-    const { spool, key } = this.#parts
+    const { spool, key } = this.#deps
     const seen = spool.lastSeen
     const isSeen = ({ hash }: AuditEntry) => hash === seen?.hash
     if (seen === undefined || found.some(isSeen)) return undefined
@@ -112,6 +112,6 @@ export class AuditLog implements Audit, Task {
   }
 
   #entryOf(event: AuditEvent): WaitingEntry {
-    return waitingEntry(event, this.#parts.node, this.#parts.now())
+    return waitingEntry(event, this.#deps.node, this.#deps.now())
   }
 }

@@ -6,7 +6,7 @@ import { chained, type ChainKey, isGenuine } from './chain.ts'
 
 const DAY_MS = 86_400_000
 
-interface PruneParts {
+interface PruneDeps {
   readonly node: string
   readonly key: ChainKey
   readonly store: Omit<AuditStore, 'list'>
@@ -24,15 +24,15 @@ export class PruneAudit implements Task {
   readonly name = 'prune-audit'
   readonly period = 3_600_000
 
-  readonly #parts: PruneParts
+  readonly #deps: PruneDeps
 
-  constructor(parts: PruneParts) {
-    this.#parts = parts
+  constructor(deps: PruneDeps) {
+    this.#deps = deps
   }
 
   async activate(): Promise<void> {
-    const { store, key, node, log } = this.#parts
-    const [days, now] = [this.#parts.days(), this.#parts.now?.() ?? new Date()]
+    const { store, key, node, log } = this.#deps
+    const [days, now] = [this.#deps.days(), this.#deps.now?.() ?? new Date()]
     if (days === 0) return
     const today = Math.floor(now.getTime() / DAY_MS)
     const expired = await store.lastBefore(new Date((today - days) * DAY_MS))

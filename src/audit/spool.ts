@@ -22,14 +22,14 @@ export interface Batch {
  * and the last entry that it has seen there. If the disk fails, both stay in memory.
  */
 export class Spool {
-  readonly #parts: { readonly directory: string; readonly log: Log }
+  readonly #deps: { readonly directory: string; readonly log: Log }
   readonly #batches: Batch[] = []
   /** The batch that takes new entries. */
   #open: Batch | undefined
   #lastSeen: Anchor | undefined
 
-  constructor(parts: { readonly directory: string; readonly log: Log }) {
-    this.#parts = parts
+  constructor(deps: { readonly directory: string; readonly log: Log }) {
+    this.#deps = deps
   }
 
   /** The size of the waiting entries. */
@@ -101,7 +101,7 @@ export class Spool {
   }
 
   #onDisk(use: (directory: string) => void): void {
-    const { directory, log } = this.#parts
+    const { directory, log } = this.#deps
     try {
       use(directory)
     } catch (error) {

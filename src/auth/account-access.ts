@@ -92,14 +92,14 @@ interface Known {
  * answer, the last result stays valid for a limited time.
  */
 export class AccountCache {
-  readonly #parts
+  readonly #deps
   readonly #outage: LookupOutage
   readonly #now: () => number
   readonly #known = new Map<string, Known>()
   readonly #reading = new Map<string, Promise<Known>>()
   #silentUntil = -Infinity
 
-  constructor(parts: {
+  constructor(deps: {
     /** Looks up an account in the name service. Throws if it does not answer. */
     readonly lookUp: (user: string) => Promise<FoundAccount | undefined>
     readonly rules: () => RoleRules
@@ -109,9 +109,9 @@ export class AccountCache {
     /** Returns the time in ms since 1970. */
     readonly now?: () => number
   }) {
-    this.#parts = parts
-    this.#now = parts.now ?? Date.now
-    this.#outage = new LookupOutage({ ...parts, now: this.#now })
+    this.#deps = deps
+    this.#now = deps.now ?? Date.now
+    this.#outage = new LookupOutage({ ...deps, now: this.#now })
   }
 
   /**
@@ -129,7 +129,7 @@ export class AccountCache {
 
   /** Like `of`, after a new lookup. If the name service does not answer, the last result counts. */
   async lookUpNow(user: string): Promise<AccountStanding> {
-    if (this.#parts.rules().onlyUser === undefined && this.#now() >= this.#silentUntil) {
+    if (this.#deps.rules().onlyUser === undefined && this.#now() >= this.#silentUntil) {
       const reading = this.#read(user)
       const known = this.#known.get(user)
       await (known === undefined ? reading : Promise.race([reading, laterThan(PATIENCE_MS, known)]))
@@ -139,7 +139,7 @@ export class AccountCache {
 
   /** Returns the user's account, whether or not it has access. Undefined with the method link. Throws like `of`. */
   async account(user: string): Promise<FoundAccount | undefined> {
-    if (this.#parts.rules().onlyUser !== undefined) return undefined
+    if (this.#deps.rules().onlyUser !== undefined) return undefined
     return (await this.#account(user, STALE_MS)).found
   }
 
@@ -157,7 +157,7 @@ export class AccountCache {
   }
 
   async #standing(user: string, enough: number): Promise<AccountStanding> {
-    const rules = this.#parts.rules()
+    const rules = this.#deps.rules()
     if (rules.onlyUser !== undefined) {
       return { admitted: true, role: user === rules.onlyUser ? 'administrator' : 'user' }
     }
@@ -182,10 +182,7 @@ export class AccountCache {
   /** Returns the last result, unless it is older than an outage may last. */
   #valid(user: string): Known | undefined {
     const known = this.#known.get(user)
-    if (
-      known === undefined ||
-      this.#now() - known.readAt <= Math.max(this.#parts.grace(), FRESH_MS)
-    )
+    if (known === undefined || this.#now() - known.readAt <= Math.max(this.#deps.grace(), FRESH_MS))
       return known
     this.#known.delete(user)
     return undefined
@@ -209,7 +206,7 @@ export class AccountCache {
     const now = this.#now()
     if (known !== undefined) known.triedAt = now
     try {
-      found = await this.#parts.lookUp(user)
+      found = await this.#deps.lookUp(user)
     } catch (error) {
       if (this.#now() - now >= PATIENCE_MS) this.#silentUntil = this.#now() + SILENCE_MS
       this.#outage.failed(user, error)

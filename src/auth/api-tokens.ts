@@ -40,14 +40,14 @@ export class ApiTokens {
   #revocations = 0
 
   /** `now` returns the time in ms. */
-  constructor(parts: {
+  constructor(deps: {
     readonly store: ApiTokenStore
     readonly isRevoked?: IsRevoked
     readonly now?: () => number
   }) {
-    this.#isRevoked = parts.isRevoked ?? (() => false)
-    this.#store = parts.store
-    this.#now = parts.now ?? Date.now
+    this.#isRevoked = deps.isRevoked ?? (() => false)
+    this.#store = deps.store
+    this.#now = deps.now ?? Date.now
   }
 
   /** Returns the user's tokens, oldest first. */

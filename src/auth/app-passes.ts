@@ -141,15 +141,15 @@ export class AppCodes {
   readonly #used: UsedCodes
   readonly #now: () => number
 
-  constructor(parts: {
+  constructor(deps: {
     readonly clusterKey: ClusterKey
     readonly used: UsedCodes
     /** Returns the time in ms since 1970. */
     readonly now?: () => number
   }) {
-    this.#sealed = new SealedJson(parts.clusterKey.derive('web app codes'), codeSchema)
-    this.#used = parts.used
-    this.#now = parts.now ?? Date.now
+    this.#sealed = new SealedJson(deps.clusterKey.derive('web app codes'), codeSchema)
+    this.#used = deps.used
+    this.#now = deps.now ?? Date.now
   }
 
   /** Returns a new code, which leads to this path of the app. */

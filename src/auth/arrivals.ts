@@ -36,7 +36,7 @@ export interface ProviderProof {
   readonly missingClaims?: AtelierError | undefined
 }
 
-interface ArrivalParts {
+interface ArrivalDeps {
   readonly signIns: Pick<SignIns, 'begin' | 'signOutEverywhere'>
   readonly access: Pick<UserAccess, 'judge' | 'signedIn'>
   readonly users: Pick<KnownUsers, 'apply' | 'get'>
@@ -58,20 +58,20 @@ interface ArrivalParts {
  * throws ACCOUNT_REFUSED and NAME_SERVICE_UNAVAILABLE.
  */
 export class Arrivals {
-  readonly #parts: ArrivalParts
+  readonly #deps: ArrivalDeps
 
-  constructor(parts: ArrivalParts) {
-    this.#parts = parts
+  constructor(deps: ArrivalDeps) {
+    this.#deps = deps
   }
 
   /** Signs in the user of a password, a proxy or a link. */
   async asAccount(name: string, arrival: Arrival): Promise<string> {
     // PAM and links already have the account's own name.
     const isProxied = arrival.method === 'proxied'
-    const user = isProxied ? await this.#parts.nameOf(name) : name
+    const user = isProxied ? await this.#deps.nameOf(name) : name
     return this.#recorded(user, arrival, undefined, async () => {
       if (user === OPERATOR && arrival.method !== 'link') throw new AtelierError('ACCOUNT_REFUSED')
-      if (isProxied) await this.#parts.firstAccounts.provide(user, { ...arrival, sentName: name })
+      if (isProxied) await this.#deps.firstAccounts.provide(user, { ...arrival, sentName: name })
       return this.#begin(user, arrival)
     })
   }
@@ -79,9 +79,9 @@ export class Arrivals {
   /** Signs in the user of an identity provider, and stores the claims. Also throws DATABASE_UNAVAILABLE. */
   async fromProvider(given: ProviderProof, arrival: Arrival): Promise<string> {
     const { person } = given
-    const sent = { ...given.identity, user: await this.#parts.nameOf(given.identity.user) }
-    const owned = await this.#parts.provider.usersOf(person)
-    const keepsAccount = owned[0] && (await this.#parts.isAssigned?.(owned[0].name))
+    const sent = { ...given.identity, user: await this.#deps.nameOf(given.identity.user) }
+    const owned = await this.#deps.provider.usersOf(person)
+    const keepsAccount = owned[0] && (await this.#deps.isAssigned?.(owned[0].name))
     const found = userFor(sent.user, owned, keepsAccount)
     const identity = { ...sent, user: 'name' in found ? found.name : sent.user }
     return this.#recorded(identity.user, arrival, person, async () => {
@@ -96,7 +96,7 @@ export class Arrivals {
    */
   refused(error: unknown, { method, address }: Arrival, typed = ''): void {
     if (!(error instanceof AtelierError) || error.status >= 500) return
-    const { users, audit } = this.#parts
+    const { users, audit } = this.#deps
     const user = (users.get(typed) ?? users.get(typed.toLowerCase()))?.name
     audit.record({
       action: 'sign-in.refused',
@@ -112,7 +112,7 @@ export class Arrivals {
     person: ProviderPerson | undefined,
     signIn: () => Promise<string>,
   ): Promise<string> {
-    const { audit } = this.#parts
+    const { audit } = this.#deps
     const actor = isByOperator ? OPERATOR : user
     const event = { user, actor, address, details: { method, ...person } }
     try {
@@ -127,17 +127,17 @@ export class Arrivals {
   }
 
   async #bind(proof: ProviderProof, arrival: Arrival): Promise<string> {
-    const { provider, users, claims, signIns, requireAccount } = this.#parts
+    const { provider, users, claims, signIns, requireAccount } = this.#deps
     const { user } = proof.identity
     // These two first, so that the claims of another person never replace those of the name's owner.
-    await this.#parts.firstAccounts.requireOwn?.(user, arrival, proof)
+    await this.#deps.firstAccounts.requireOwn?.(user, arrival, proof)
     const bound = await provider.confirm(user, proof.person, proof.refresh)
     if (bound === undefined) throw new AtelierError('ACCOUNT_REFUSED', REFUSALS['other-person'])
     try {
       if (bound.isTakenOver) await signIns.signOutEverywhere(user)
       await claims.save(proof.identity)
       users.apply([bound.user])
-      await this.#parts.firstAccounts.provide(user, arrival, proof)
+      await this.#deps.firstAccounts.provide(user, arrival, proof)
       await requireAccount(user)
       return await this.#begin(user, arrival, proof)
     } catch (error) {
@@ -149,7 +149,7 @@ export class Arrivals {
 
   async #begin(user: string, arrival: Arrival, proof?: ProviderProof): Promise<string> {
     const { method, secure, isByOperator } = arrival
-    const { signIns, access } = this.#parts
+    const { signIns, access } = this.#deps
     const standing = await access.judge(user, 'lookUpNow')
     if (!standing.admitted) {
       const cause = standing.obstacle === undefined ? proof?.missingClaims : undefined

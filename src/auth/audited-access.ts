@@ -10,7 +10,7 @@ const BACKGROUND_MS = 24 * HOUR_MS
 /** For this time, further requests of an owner skip `Repeats`, whose key would slow down the proxy. */
 const SKIP_MS = 10_000
 
-interface AuditedAccessParts extends Pick<Clients, 'clientOf' | 'isFromPeer'> {
+interface AuditedAccessDeps extends Pick<Clients, 'clientOf' | 'isFromPeer'> {
   readonly audit: Audit
   /** Returns the time in ms, by a monotonic clock. */
   readonly now?: () => number
@@ -18,12 +18,12 @@ interface AuditedAccessParts extends Pick<Clients, 'clientOf' | 'isFromPeer'> {
 
 /** Records which users open sessions and web apps, and which are refused. Every request to a session passes here. */
 export class AuditedAccess {
-  readonly #parts: Required<AuditedAccessParts>
+  readonly #deps: Required<AuditedAccessDeps>
   readonly #repeats: Repeats
   readonly #lastUse = new WeakMap<Session, { signIn: string; address: string; at: number }>()
 
-  constructor({ audit, clientOf, isFromPeer, now = () => performance.now() }: AuditedAccessParts) {
-    this.#parts = { audit, clientOf, isFromPeer, now }
+  constructor({ audit, clientOf, isFromPeer, now = () => performance.now() }: AuditedAccessDeps) {
+    this.#deps = { audit, clientOf, isFromPeer, now }
     this.#repeats = new Repeats(now)
   }
 
@@ -43,7 +43,7 @@ export class AuditedAccess {
 
   /** True for a request that needs no entry, because its browser has just used the session. */
   #continues(request: IncomingMessage, { id }: SignIn, session: Session): boolean {
-    const { clientOf, isFromPeer, now } = this.#parts
+    const { clientOf, isFromPeer, now } = this.#deps
     if (isFromPeer(request)) return true
     const { address } = clientOf(request)
     const last = this.#lastUse.get(session)
@@ -61,7 +61,7 @@ export class AuditedAccess {
     { id, epoch, user }: Session,
     port?: number,
   ): void {
-    const { audit, clientOf, isFromPeer } = this.#parts
+    const { audit, clientOf, isFromPeer } = this.#deps
     // The first node has recorded it.
     if (isFromPeer(request)) return
     const { address } = clientOf(request)

@@ -198,15 +198,15 @@ export class SessionTokens {
   readonly #isRevoked: IsRevoked
   readonly #connections = new TokenConnections()
 
-  constructor(parts: {
+  constructor(deps: {
     readonly clusterKey: ClusterKey
     /** Returns a session from memory, because every request needs it. */
     readonly sessionOf: (id: string) => Session | undefined
     readonly isRevoked: IsRevoked
   }) {
-    this.#isRevoked = parts.isRevoked
-    this.#key = parts.clusterKey.derive('session tokens')
-    this.#sessionOf = parts.sessionOf
+    this.#isRevoked = deps.isRevoked
+    this.#key = deps.clusterKey.derive('session tokens')
+    this.#sessionOf = deps.sessionOf
   }
 
   /** Returns the token of a session for its current epoch. */

@@ -4,7 +4,7 @@ import type { Log } from '../log.ts'
 /** How often the log repeats that an outage continues. */
 const REPEAT_MS = 300_000
 
-interface LookupOutageParts {
+interface LookupOutageDeps {
   readonly log: Pick<Log, 'warn' | 'info'>
   /** Returns for how many ms known users keep their access. */
   readonly grace: () => number
@@ -13,17 +13,17 @@ interface LookupOutageParts {
 
 /** Logs an outage of the name service and its end. */
 export class LookupOutage {
-  readonly #parts: LookupOutageParts
+  readonly #deps: LookupOutageDeps
   /** Only a lookup of one of these users ends the outage, because local accounts work all the time. */
   readonly #affected = new Set<string>()
   #loggedAt = -Infinity
 
-  constructor(parts: LookupOutageParts) {
-    this.#parts = parts
+  constructor(deps: LookupOutageDeps) {
+    this.#deps = deps
   }
 
   failed(user: string, error: unknown): void {
-    const { log, grace, now } = this.#parts
+    const { log, grace, now } = this.#deps
     if (now() - this.#loggedAt >= REPEAT_MS) {
       this.#loggedAt = now()
       this.#affected.clear()
@@ -43,6 +43,6 @@ export class LookupOutage {
     if (!this.#affected.has(user)) return
     this.#affected.clear()
     this.#loggedAt = -Infinity
-    this.#parts.log.info('the name service is available again')
+    this.#deps.log.info('the name service is available again')
   }
 }

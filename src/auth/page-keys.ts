@@ -15,7 +15,7 @@ const TICKET_SECONDS = 60
  */
 export type Sender = 'own-page' | 'other-page' | 'navigation' | 'unmarked'
 
-interface PageKeysParts {
+interface PageKeysDeps {
   readonly clusterKey: ClusterKey
   readonly signOuts: Pick<SignOuts, 'has'>
   readonly lifetimes: () => Lifetimes
@@ -27,11 +27,11 @@ interface PageKeysParts {
  */
 export class PageKeys {
   readonly #secret: Buffer
-  readonly #parts: PageKeysParts
+  readonly #deps: PageKeysDeps
 
-  constructor(parts: PageKeysParts) {
-    this.#secret = parts.clusterKey.derive('page keys')
-    this.#parts = parts
+  constructor(deps: PageKeysDeps) {
+    this.#secret = deps.clusterKey.derive('page keys')
+    this.#deps = deps
   }
 
   /**
@@ -39,7 +39,7 @@ export class PageKeys {
    * is signed out everywhere.
    */
   keyOf({ user, at }: Pick<SignIn, 'user' | 'at'>): string {
-    const times = [at, Date.now() + this.#parts.lifetimes().absolute].map(String)
+    const times = [at, Date.now() + this.#deps.lifetimes().absolute].map(String)
     return [...times, this.#sign('key', user, ...times)].join(':')
   }
 
@@ -70,7 +70,7 @@ export class PageKeys {
   #isKeyOf(user: string, key: string): boolean {
     const [at = '', end = '', signature = ''] = key.split(':')
     if (!isSame(signature, this.#sign('key', user, at, end))) return false
-    return Number(end) > Date.now() && !this.#parts.signOuts.has({ id: '', user, at: Number(at) })
+    return Number(end) > Date.now() && !this.#deps.signOuts.has({ id: '', user, at: Number(at) })
   }
 
   #sign(...parts: readonly string[]): string {

@@ -6,8 +6,8 @@ export class SealedText {
   readonly #key: Uint8Array
 
   /** Each `purpose` has its own key. */
-  constructor(parts: { readonly clusterKey: ClusterKey; readonly purpose?: string }) {
-    this.#key = parts.clusterKey.derive(parts.purpose ?? 'tokens of the identity provider')
+  constructor(deps: { readonly clusterKey: ClusterKey; readonly purpose?: string }) {
+    this.#key = deps.clusterKey.derive(deps.purpose ?? 'tokens of the identity provider')
   }
 
   async seal(text: string): Promise<string> {

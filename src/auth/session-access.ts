@@ -33,7 +33,7 @@ interface AppAudience {
   follow(session: Session, port: number, user: string, end: () => void): () => void
 }
 
-interface SessionAccessParts {
+interface SessionAccessDeps {
   readonly signIns: Pick<
     SignIns,
     'visitor' | 'visitorWith' | 'roleOf' | 'used' | 'follow' | 'renewal' | 'renewed'
@@ -52,10 +52,10 @@ interface SessionAccessParts {
 }
 
 export class SessionAccess {
-  readonly #parts: SessionAccessParts
+  readonly #deps: SessionAccessDeps
 
-  constructor(parts: SessionAccessParts) {
-    this.#parts = parts
+  constructor(deps: SessionAccessDeps) {
+    this.#deps = deps
   }
 
   /**
@@ -68,7 +68,7 @@ export class SessionAccess {
     kind: 'request' | 'upgrade',
   ): Promise<Admission> {
     if (!comesFromUs(request, kind)) throw new AtelierError('SESSION_NOT_FOUND')
-    const { signIns, isSecure, sessions, fence, audited } = this.#parts
+    const { signIns, isSecure, sessions, fence, audited } = this.#deps
     const visitor = await signIns.visitor(request)
     if (visitor === undefined) throw new AtelierError('NOT_SIGNED_IN')
     const known = await sessions.get(id)
@@ -102,7 +102,7 @@ export class SessionAccess {
     // Without this check, cookies from elsewhere could make an app part of Atelier's own address.
     if (!isHostOf(app, request.headers.host)) throw new AtelierError('NOT_FOUND')
     if (!comesFromUs(request, kind)) throw new AtelierError('SESSION_NOT_FOUND')
-    const { signIns, isSecure, appCookie, audited } = this.#parts
+    const { signIns, isSecure, appCookie, audited } = this.#deps
     const secure = isSecure(request)
     const pass = appCookie.open(request.headers, app, secure)
     const visitor = pass && (await signIns.visitorWith(pass.signIn, request))
@@ -129,7 +129,7 @@ export class SessionAccess {
 
   /** Returns the Set-Cookie header with the session's node, unless the browser has sent it. */
   #hintFor(request: IncomingMessage, { node }: Session, path: string): string | undefined {
-    const { hintsNode, isSecure } = this.#parts
+    const { hintsNode, isSecure } = this.#deps
     if (!hintsNode || `${request.headers.cookie};`.includes(`${nodeHint(node)};`)) return undefined
     const secure = isSecure(request)
     return serialize(NODE_HINT, node, { path, httpOnly: true, sameSite: 'lax', secure })
@@ -141,7 +141,7 @@ export class SessionAccess {
     { id, port }: WebApp,
     signIn: SignIn,
   ): Promise<{ session: Session; owner: Role }> {
-    const { sessions, audience, signIns, audited } = this.#parts
+    const { sessions, audience, signIns, audited } = this.#deps
     const session = await sessions.get(id)
     if (session !== undefined && isOpenTo(session, port, signIn.user, audience)) {
       const owner = await signIns.roleOf(session.user)
@@ -157,7 +157,7 @@ export class SessionAccess {
     { visitor, owner }: { readonly visitor: Visitor; readonly owner: Role },
     end: () => void,
   ): () => void {
-    const { signIns, audience } = this.#parts
+    const { signIns, audience } = this.#deps
     const leaves = [signIns.follow(visitor, end)]
     if (session.user !== visitor.user) {
       leaves.push(

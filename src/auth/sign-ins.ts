@@ -33,7 +33,7 @@ interface ConnectionAccess extends Omit<Visitor, 'signIn'> {
   readonly signIn: SignIn | undefined
 }
 
-interface SignInsParts {
+interface SignInsDeps {
   readonly cookie: SignInCookie
   readonly signOuts: SignOuts
   readonly accounts: Pick<AccountCache, 'of' | 'check'>
@@ -55,7 +55,7 @@ interface SignInsParts {
 
 /** Manages the sign-ins of browsers: starts, verifies and ends them, with the connections that depend on them. */
 export class SignIns {
-  readonly #parts: SignInsParts
+  readonly #deps: SignInsDeps
   readonly #now: () => number
   /** The last user activity of each sign-in, as seen by this node or recorded in a cookie, in ms since 1970. */
   readonly #usedAt = new Map<string, number>()
@@ -66,9 +66,9 @@ export class SignIns {
   /** The open connections of each user on this node, by the function that ends them. */
   readonly #connections = new Map<string, Map<() => void, ConnectionAccess>>()
 
-  constructor(parts: SignInsParts) {
-    this.#parts = parts
-    this.#now = parts.now ?? Date.now
+  constructor(deps: SignInsDeps) {
+    this.#deps = deps
+    this.#now = deps.now ?? Date.now
   }
 
   /**
@@ -76,7 +76,7 @@ export class SignIns {
    * has no access.
    */
   async begin(user: string, secure: boolean, id: string = nanoid()): Promise<string> {
-    const { cookie, signOuts, accounts, lifetimes } = this.#parts
+    const { cookie, signOuts, accounts, lifetimes } = this.#deps
     const standing = await accounts.check(user)
     if (!standing.admitted) throw new AtelierError('ACCOUNT_REFUSED', standing.why)
     const at = signOuts.beginOf(user)
@@ -100,14 +100,14 @@ export class SignIns {
 
   /** Returns the valid sign-in from the request's cookie, without checking the user's access. */
   async signInOf(request: IncomingMessage): Promise<SignIn | undefined> {
-    const { cookie, onlySecure } = this.#parts
+    const { cookie, onlySecure } = this.#deps
     const signIn = await cookie.open(request.headers, onlySecure?.(request))
     return signIn !== undefined && (await this.#isValid(signIn, request)) ? signIn : undefined
   }
 
   /** Returns the role of a user; undefined if the user has no access. */
   async roleOf(user: string): Promise<Role | undefined> {
-    const standing = await this.#parts.accounts.of(user)
+    const standing = await this.#deps.accounts.of(user)
     return standing.admitted ? standing.role : undefined
   }
 
@@ -118,7 +118,7 @@ export class SignIns {
 
   /** The first request after a sign-in at another node can arrive before the hint that the user has new groups. */
   async #roleIfNew({ id, user, at }: SignIn): Promise<Role | undefined> {
-    const { readAgain } = this.#parts
+    const { readAgain } = this.#deps
     if (readAgain === undefined || this.#now() - at > NEW_MS) return undefined
     if (this.#readAgain.size >= REMEMBERED) this.#readAgain.clear()
     const reading = this.#readAgain.get(id) ?? readAgain(user).catch(() => undefined)
@@ -131,14 +131,14 @@ export class SignIns {
     if (signIn.end <= this.#now() || this.#hasEnded(signIn)) return false
     // Another node may have renewed the cookie. That activity also extends connections here with the old cookie.
     this.#noteUse(signIn.id, signIn.renewedAt)
-    const proxied = this.#parts.proxiedUser(request)
+    const proxied = this.#deps.proxiedUser(request)
     if (proxied.kind !== 'user') return proxied.kind !== 'contradiction'
     return proxied.user === signIn.user || this.#isSpellingOf(proxied.user, signIn.user)
   }
 
   async #isSpellingOf(name: string, user: string): Promise<boolean> {
     if (this.#spellings.get(name) === user) return true
-    const { canonicalName: resolve = canonicalName } = this.#parts
+    const { canonicalName: resolve = canonicalName } = this.#deps
     const mayMatch = isSameIgnoringCase(name, user) || linuxName(name) === user
     if (!mayMatch || (await resolve(name)) !== user) return false
     if (this.#spellings.size >= REMEMBERED) this.#spellings.clear()
@@ -153,13 +153,13 @@ export class SignIns {
   /** Returns the Set-Cookie header that extends an active sign-in, or undefined if the current cookie is recent enough. */
   async renewal(signIn: SignIn, secure: boolean): Promise<string | undefined> {
     const renewed = this.renewed(signIn)
-    return renewed && this.#parts.cookie.seal(renewed, secure)
+    return renewed && this.#deps.cookie.seal(renewed, secure)
   }
 
   /** Returns an active sign-in with its last use, or undefined if the time in its cookie is recent enough. */
   renewed(signIn: SignIn): SignIn | undefined {
     const usedAt = this.#usedAt.get(signIn.id)
-    if (!isRenewalDue(signIn, this.#parts.lifetimes(), usedAt) || usedAt === undefined) return
+    if (!isRenewalDue(signIn, this.#deps.lifetimes(), usedAt) || usedAt === undefined) return
     return { ...signIn, renewedAt: usedAt }
   }
 
@@ -188,23 +188,23 @@ export class SignIns {
 
   /** Returns the Set-Cookie headers that delete the cookie. */
   clear(secure: boolean): readonly string[] {
-    return this.#parts.cookie.clear(secure)
+    return this.#deps.cookie.clear(secure)
   }
 
   /** Ends this sign-in on every node. Throws DATABASE_UNAVAILABLE if the other nodes do not know it yet. */
   async signOut(signIn: Pick<SignIn, 'id' | 'user' | 'end'>): Promise<void> {
-    await this.#parts.signOuts.signOut(signIn)
+    await this.#deps.signOuts.signOut(signIn)
   }
 
   /** Ends all sign-ins of the user on every node. Throws like `signOut`. */
   async signOutEverywhere(user: string): Promise<void> {
-    const { signOuts, lifetimes } = this.#parts
+    const { signOuts, lifetimes } = this.#deps
     await signOuts.signOutEverywhere(user, nanoid(), lifetimes().absolute)
   }
 
   /** Closes the user's connections whose sign-in the user has ended, possibly on another node. */
   closeSignedOut(user: string): void {
-    const { signOuts } = this.#parts
+    const { signOuts } = this.#deps
     this.#close(user, ({ signIn }) => signIn !== undefined && signOuts.has(signIn))
   }
 
@@ -217,7 +217,7 @@ export class SignIns {
   async closeRefused(user: string): Promise<void> {
     if (!this.#connections.has(user)) return
     try {
-      const standing = await this.#parts.accounts.check(user)
+      const standing = await this.#deps.accounts.check(user)
       this.#close(user, ({ role }) => !standing.admitted || standing.role !== role)
     } catch (error) {
       // For a user with connections, this error means that the outage has outlasted auth.outage_grace_seconds.
@@ -238,7 +238,7 @@ export class SignIns {
       })
       await Promise.all(checks)
     }
-    const oldest = this.#now() - this.#parts.lifetimes().idle
+    const oldest = this.#now() - this.#deps.lifetimes().idle
     for (const [id, at] of this.#usedAt) if (at < oldest) this.#usedAt.delete(id)
   }
 
@@ -254,7 +254,7 @@ export class SignIns {
   }
 
   #hasEnded(signIn: SignIn): boolean {
-    const { signOuts, lifetimes } = this.#parts
+    const { signOuts, lifetimes } = this.#deps
     if (signOuts.has(signIn)) return true
     return endOf(signIn, lifetimes(), this.#usedAt.get(signIn.id)) <= this.#now()
   }

@@ -33,7 +33,7 @@ const CLOCKS_MS = 60_000
  * answer, a sign-out applies on this node at once and is stored later.
  */
 export class SignOuts {
-  readonly #parts
+  readonly #deps
   readonly #now: () => number
   readonly #stopping = new AbortController()
   /** Ends of single sign-ins, by id. */
@@ -45,15 +45,15 @@ export class SignOuts {
   #wanted: 'all' | 'recent' | undefined
   #working: Promise<void> | undefined
 
-  constructor(parts: {
+  constructor(deps: {
     readonly store: SignOutStore
     /** Called once for each sign-out that is new on this node. */
     readonly onSignedOut: (signOut: SignOut) => void
     /** Returns the time in ms since 1970. */
     readonly now?: () => number
   }) {
-    this.#parts = parts
-    this.#now = parts.now ?? Date.now
+    this.#deps = deps
+    this.#now = deps.now ?? Date.now
   }
 
   /** Returns whether the user ended this sign-in, as far as this node knows. */
@@ -101,7 +101,7 @@ export class SignOuts {
 
   /** Reads all sign-outs now. Throws DATABASE_UNAVAILABLE. */
   async readAll(): Promise<void> {
-    for (const signOut of await this.#parts.store.list()) this.#apply(signOut)
+    for (const signOut of await this.#deps.store.list()) this.#apply(signOut)
   }
 
   /** Stops reading and writing, and resolves when current operations have ended. */
@@ -122,7 +122,7 @@ export class SignOuts {
   }
 
   async #write(signOut: SignOut): Promise<void> {
-    await this.#parts.store.insert(signOut)
+    await this.#deps.store.insert(signOut)
     this.#unwritten.delete(signOut.id)
   }
 
@@ -151,7 +151,7 @@ export class SignOuts {
   async #catchUp(): Promise<void> {
     for (const signOut of this.#unwritten.values()) await this.#write(signOut)
     for (const id of this.#unread) {
-      const found = await this.#parts.store.find(id)
+      const found = await this.#deps.store.find(id)
       this.#unread.delete(id)
       if (found !== undefined) this.#apply(found)
     }
@@ -159,7 +159,7 @@ export class SignOuts {
     if (wanted === undefined) return
     this.#wanted = undefined
     try {
-      const found = await this.#parts.store.list(wanted === 'all' ? undefined : RECENT_SECONDS)
+      const found = await this.#deps.store.list(wanted === 'all' ? undefined : RECENT_SECONDS)
       for (const signOut of found) this.#apply(signOut)
     } catch (error) {
       this.#wanted = wanted
@@ -177,7 +177,7 @@ export class SignOuts {
       if ((this.#everywhere.get(user)?.before ?? 0) >= before) return
       this.#everywhere.set(user, { ...signOut, before })
     }
-    this.#parts.onSignedOut(signOut)
+    this.#deps.onSignedOut(signOut)
   }
 
   #forgetOld(): void {

@@ -20,7 +20,7 @@ export interface SshAdmission extends Admission {
   readonly sshHeaders: Readonly<Record<string, string>>
 }
 
-interface SshAccessParts extends Pick<Clients, 'clientOf' | 'isFromPeer'> {
+interface SshAccessDeps extends Pick<Clients, 'clientOf' | 'isFromPeer'> {
   readonly apiTokens: Pick<ApiTokens, 'verify' | 'isRemembered' | 'follow'>
   /** Runs an attempt, and counts it against the client if it returns undefined. Throws TOO_MANY_REQUESTS. */
   readonly guard: <T>(
@@ -37,18 +37,18 @@ interface SshAccessParts extends Pick<Clients, 'clientOf' | 'isFromPeer'> {
 
 /** Checks and records SSH connections. They need an API token of the session's owner, so no web page can open one. */
 export class SshAccess {
-  readonly #parts: SshAccessParts
+  readonly #deps: SshAccessDeps
   readonly #refusals = new Repeats()
   /** The open WebSockets, by the function that closes them. */
   readonly #open = new Map<() => void, { readonly user: string; readonly forwards: boolean }>()
 
-  constructor(parts: SshAccessParts) {
-    this.#parts = parts
+  constructor(deps: SshAccessDeps) {
+    this.#deps = deps
   }
 
   /** Throws TOKEN_INVALID, ACCOUNT_REFUSED, FORBIDDEN_SCOPE, SESSION_NOT_FOUND, SSH_NOT_ALLOWED or SESSION_ENDED. */
   async admit(request: IncomingMessage, id: string): Promise<SshAdmission> {
-    const { accounts, sessions, userLimits, clusterKey, apiTokens, signIns } = this.#parts
+    const { accounts, sessions, userLimits, clusterKey, apiTokens, signIns } = this.#deps
     const token = await this.#tokenOf(request)
     const { user } = token
     const [standing, session] = await Promise.all([accounts.of(user), sessions.get(id)])
@@ -97,13 +97,13 @@ export class SshAccess {
   /** Closes the WebSockets that the present limits do not allow. Their clients learn the reason when they resume. */
   async applyLimits(): Promise<void> {
     for (const [end, { user, forwards }] of this.#open) {
-      const limits = await this.#parts.userLimits.of(user).catch(() => undefined)
+      const limits = await this.#deps.userLimits.of(user).catch(() => undefined)
       if (limits?.ssh === false || (forwards && limits?.sshForwarding === false)) end()
     }
   }
 
   async #tokenOf(request: IncomingMessage): Promise<ApiToken> {
-    const { apiTokens, guard } = this.#parts
+    const { apiTokens, guard } = this.#deps
     const { authorization = '' } = request.headers
     const attempt = () =>
       apiTokens.verify(authorization).catch((error: unknown) => {
@@ -121,12 +121,12 @@ export class SshAccess {
   }
 
   #recordRefusal(request: IncomingMessage, event: AuditEvent): void {
-    const key = JSON.stringify([event, this.#parts.clientOf(request).address])
+    const key = JSON.stringify([event, this.#deps.clientOf(request).address])
     if (this.#refusals.isNew(key)) this.#record(request, event)
   }
 
   #record(request: IncomingMessage, event: AuditEvent): void {
-    const { audit, clientOf, isFromPeer } = this.#parts
+    const { audit, clientOf, isFromPeer } = this.#deps
     // The first node records it.
     if (!isFromPeer(request)) audit.record({ ...event, address: clientOf(request).address })
   }

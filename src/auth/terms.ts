@@ -9,25 +9,25 @@ export interface AcceptedTerms {
   accept(user: string, version: string): Promise<boolean>
 }
 
-interface TermsParts {
+interface TermsDeps {
   readonly live: { readonly config: Pick<Config, 'site'> }
   readonly store: AcceptedTerms
 }
 
 /** The site's terms of use, which each user accepts once for each version. */
 export class Terms {
-  readonly #parts: TermsParts
+  readonly #deps: TermsDeps
 
-  constructor(parts: TermsParts) {
-    this.#parts = parts
+  constructor(deps: TermsDeps) {
+    this.#deps = deps
   }
 
   /** Returns the present terms, and whether the user has accepted them; null if the site has none. */
   async of(user: string): Promise<{ version: string; text: string; accepted: boolean } | null> {
-    const { config } = this.#parts.live
+    const { config } = this.#deps.live
     const { terms: text, terms_version: version } = config.site
     if (text === undefined) return null
-    return { version, text, accepted: (await this.#parts.store.versionOf(user)) === version }
+    return { version, text, accepted: (await this.#deps.store.versionOf(user)) === version }
   }
 
   /**
@@ -35,12 +35,12 @@ export class Terms {
    * TERMS_NOT_ACCEPTED if a program tries to accept for its user.
    */
   async accept(user: string, version: string, origin: Origin | undefined): Promise<boolean> {
-    const { terms, terms_version: present } = this.#parts.live.config.site
+    const { terms, terms_version: present } = this.#deps.live.config.site
     if (terms === undefined || version !== present) {
       throw new AtelierError('VERSION_CONFLICT', 'The terms of use have changed. Read them again.')
     }
     if (origin?.means !== 'browser') throw new AtelierError('TERMS_NOT_ACCEPTED')
-    return this.#parts.store.accept(user, version)
+    return this.#deps.store.accept(user, version)
   }
 
   /** Throws TERMS_NOT_ACCEPTED unless the user has accepted the present terms. */

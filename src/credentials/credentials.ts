@@ -19,7 +19,7 @@ import type { Secrets } from './secrets/secrets.ts'
 
 export type NamedCredential = readonly [name: string, table: Config['credentials'][string]]
 
-interface CredentialsParts {
+interface CredentialsDeps {
   readonly live: Pick<LiveConfig, 'config'>
   readonly runKeys: RunKeys
   readonly signingKeys: Pick<SigningKeys, 'sign'>
@@ -40,21 +40,21 @@ interface CredentialsParts {
 
 /** Decides which credentials a user has, and hands them to the user's sessions and jobs only. */
 export class Credentials {
-  readonly #parts: CredentialsParts
+  readonly #deps: CredentialsDeps
   readonly #recorded = new Repeats()
 
-  constructor(parts: CredentialsParts) {
-    this.#parts = parts
+  constructor(deps: CredentialsDeps) {
+    this.#deps = deps
   }
 
   /** Returns the credentials that a user's groups allow, with these groups. Throws NAME_SERVICE_UNAVAILABLE. */
   async of(
     user: string,
   ): Promise<{ allowed: readonly NamedCredential[]; groups: readonly string[] }> {
-    const all = Object.entries(this.#parts.live.config.credentials)
+    const all = Object.entries(this.#deps.live.config.credentials)
     if (all.length === 0) return { allowed: [], groups: [] }
     const named = all.flatMap(([, table]) => table.groups ?? [])
-    const groups = (await this.#parts.groupsOf(user, named)) ?? []
+    const groups = (await this.#deps.groupsOf(user, named)) ?? []
     const allowed = all.filter(
       ([, table]) => table.groups?.some((each) => groups.includes(each)) ?? true,
     )
@@ -67,7 +67,7 @@ export class Credentials {
    */
   async variablesOf(run: Run, own: Variables): Promise<Variables> {
     requireValues(own)
-    const { variables, files } = await this.#parts.secrets.ofRun(run.user, own)
+    const { variables, files } = await this.#deps.secrets.ofRun(run.user, own)
     const setup = await this.#setupOf(run, files)
     return {
       ...(await this.#ofSite(run.user)),
@@ -77,7 +77,7 @@ export class Credentials {
   }
 
   async #ofSite(user: string): Promise<Variables> {
-    const { live, groupsOf } = this.#parts
+    const { live, groupsOf } = this.#deps
     const { limits } = live.config
     const named = Object.keys(limits).flatMap((name) =>
       name.startsWith('@') && (limits[name]?.variables ?? limits[name]?.packages)
@@ -89,7 +89,7 @@ export class Credentials {
   }
 
   async #setupOf(run: Run, secretFiles: readonly string[]): Promise<string | undefined> {
-    const { live, runKeys, addresses } = this.#parts
+    const { live, runKeys, addresses } = this.#deps
     const { allowed } = await this.of(run.user)
     if (allowed.length + secretFiles.length === 0) return undefined
     return runSetup(allowed, {
@@ -109,7 +109,7 @@ export class Credentials {
     address: string,
     refused?: string,
   ): Promise<string | Buffer> {
-    const { runKeys, audit } = this.#parts
+    const { runKeys, audit } = this.#deps
     const run = runKeys.verify(authorization)
     if (run === undefined) throw new AtelierError('TOKEN_INVALID')
     const record = (action: 'credential.issued' | 'credential.refused', reason?: string) => {
@@ -134,7 +134,7 @@ export class Credentials {
   }
 
   async #contentOf(run: Run, name: string, refused: string | undefined): Promise<string | Buffer> {
-    const { live, accounts, users, signingKeys, connections, tickets } = this.#parts
+    const { live, accounts, users, signingKeys, connections, tickets } = this.#deps
     const standing = await accounts.check(run.user)
     if (!standing.admitted) throw new AtelierError('CREDENTIAL_REFUSED', standing.why)
     if (accounts.isRevoked(run.user, run.since)) {

@@ -36,7 +36,7 @@ export interface KeptStore {
   remove(user: string, name: string): Promise<boolean>
 }
 
-export interface KeptParts {
+export interface KeptDeps {
   readonly store: KeptStore
   readonly seal: SealedText
 }

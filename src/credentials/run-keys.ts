@@ -21,12 +21,12 @@ export class RunKeys {
   readonly #find: (kind: string, id: string) => Run | undefined
 
   /** `find` returns a run that has not ended, from memory. */
-  constructor(parts: {
+  constructor(deps: {
     clusterKey: ClusterKey
     find: (kind: string, id: string) => Run | undefined
   }) {
-    this.#secret = parts.clusterKey.derive('keys of runs')
-    this.#find = parts.find
+    this.#secret = deps.clusterKey.derive('keys of runs')
+    this.#find = deps.find
   }
 
   keyOf({ kind, id, epoch, user }: Run): string {

@@ -4,7 +4,7 @@ import type { UsageStore } from './history/usage-report.ts'
 /** How many users are looked up at the same time. The name service gathers them into few calls. */
 const AT_ONCE = 100
 
-interface BillRunsParts {
+interface BillRunsDeps {
   readonly store: Pick<UsageStore, 'unbilledUsers' | 'bill'>
   /** Returns undefined if the account does not exist. Throws if the name service does not answer. */
   readonly groupsOf: (user: string) => Promise<readonly string[] | undefined>
@@ -14,15 +14,15 @@ interface BillRunsParts {
 export class BillRuns implements Task {
   readonly name = 'bill-runs'
   readonly period = 10_000
-  readonly #parts: BillRunsParts
+  readonly #deps: BillRunsDeps
 
-  constructor(parts: BillRunsParts) {
-    this.#parts = parts
+  constructor(deps: BillRunsDeps) {
+    this.#deps = deps
   }
 
   /** Leaves out the private group that has the user's name. Calls may overlap. */
   async activate(): Promise<void> {
-    const { store, groupsOf } = this.#parts
+    const { store, groupsOf } = this.#deps
     const users = await store.unbilledUsers()
     for (let at = 0; at < users.length; at += AT_ONCE) {
       const some = users.slice(at, at + AT_ONCE)

@@ -7,7 +7,7 @@ import type { Task } from '../system/task.ts'
 /** How many days an ended session stays in its owner's list. */
 const ENDED_DAYS = 30
 
-interface KeepHistoryParts {
+interface KeepHistoryDeps {
   readonly samples: Pick<SampleStore, 'thin' | 'prune'>
   readonly history: Pick<HistoryStore, 'prune'>
   readonly sessions: Pick<SessionStore, 'prune'>
@@ -22,18 +22,18 @@ export class KeepHistory implements Task {
   readonly name = 'keep-history'
   readonly period = 15 * 60_000
 
-  readonly #parts: KeepHistoryParts
+  readonly #deps: KeepHistoryDeps
 
-  constructor(parts: KeepHistoryParts) {
-    this.#parts = parts
+  constructor(deps: KeepHistoryDeps) {
+    this.#deps = deps
   }
 
   /** Runs once; repeated runs have no further effect. */
   async activate(): Promise<void> {
-    for (const thinning of THINNINGS) await this.#parts.samples.thin(thinning)
-    await this.#parts.samples.prune(this.#parts.days())
-    await this.#parts.history.prune(this.#parts.days())
-    const ended = await this.#parts.sessions.prune(Math.min(this.#parts.days(), ENDED_DAYS))
-    for (const session of ended) await this.#parts.removeState(session)
+    for (const thinning of THINNINGS) await this.#deps.samples.thin(thinning)
+    await this.#deps.samples.prune(this.#deps.days())
+    await this.#deps.history.prune(this.#deps.days())
+    const ended = await this.#deps.sessions.prune(Math.min(this.#deps.days(), ENDED_DAYS))
+    for (const session of ended) await this.#deps.removeState(session)
   }
 }

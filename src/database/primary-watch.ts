@@ -35,7 +35,7 @@ export class NoPrimary extends Error {
 
 /** Finds the primary among several servers, and notices when another one takes its place. */
 export class PrimaryWatch {
-  readonly #parts: { readonly servers: readonly Server[]; readonly log: Log }
+  readonly #deps: { readonly servers: readonly Server[]; readonly log: Log }
   #states: readonly ServerState[] = []
   #timelines: Timelines = new Map()
   #current: Server | undefined
@@ -46,8 +46,8 @@ export class PrimaryWatch {
   #isCalm = false
   #isMissing = false
 
-  constructor(parts: { readonly servers: readonly Server[]; readonly log: Log }) {
-    this.#parts = parts
+  constructor(deps: { readonly servers: readonly Server[]; readonly log: Log }) {
+    this.#deps = deps
   }
 
   /** The answers of the last search. */
@@ -57,7 +57,7 @@ export class PrimaryWatch {
 
   /** Asks all servers at once, and returns the primary if there is one. */
   async search(): Promise<Server | undefined> {
-    const answers = await Promise.all(this.#parts.servers.map(askServer))
+    const answers = await Promise.all(this.#deps.servers.map(askServer))
     const { states, timelines } = markOutdated(answers, this.#timelines)
     this.#states = states
     this.#timelines = timelines
@@ -94,7 +94,7 @@ export class PrimaryWatch {
     const before = this.#current
     const primary = await this.search()
     if (this.#onMove === undefined) return
-    const { log } = this.#parts
+    const { log } = this.#deps
     const servers = describeStates(this.#states)
     if (primary === undefined) {
       if (!this.#isMissing) log.warn({ servers }, 'database.url names no usable primary')

@@ -33,7 +33,7 @@ const LONGEST_PERIOD_MS = 5000
 /** Interval for checking for more deliveries while some are in progress. */
 const LOOK_AGAIN_MS = 500
 
-interface QueueParts<T extends Delivery> {
+interface QueueDeps<T extends Delivery> {
   readonly name: string
   /** What the log calls a delivery. */
   readonly noun: string
@@ -54,12 +54,12 @@ export class DeliveryQueue<T extends Delivery = Delivery> implements Task {
   readonly name: string
   /** Results of attempts: delivered, postponed for a retry, or failed for good. */
   readonly attempts = new Tally(['delivered', 'postponed', 'failed'])
-  readonly #parts: QueueParts<T>
+  readonly #deps: QueueDeps<T>
   #period = LONGEST_PERIOD_MS
 
-  constructor(parts: QueueParts<T>) {
-    this.#parts = parts
-    this.name = parts.name
+  constructor(deps: QueueDeps<T>) {
+    this.#deps = deps
+    this.name = deps.name
   }
 
   /** Time until the next delivery is due, as far as known. */
@@ -70,11 +70,11 @@ export class DeliveryQueue<T extends Delivery = Delivery> implements Task {
   /** Sends all due deliveries, including those that become due in the meantime. */
   async activate(signal: AbortSignal): Promise<void> {
     this.#period = LONGEST_PERIOD_MS
-    if (this.#parts.isOn?.() === false) return
+    if (this.#deps.isOn?.() === false) return
     const sending = new Set<Promise<void>>()
     try {
       for (;;) {
-        for (const delivery of await this.#claim(this.#parts.atOnce - sending.size, signal)) {
+        for (const delivery of await this.#claim(this.#deps.atOnce - sending.size, signal)) {
           const one: Promise<void> = this.#deliver(delivery, signal)
             .catch((error: unknown) => this.#say(delivery, error, signal))
             .finally(() => sending.delete(one))
@@ -86,17 +86,17 @@ export class DeliveryQueue<T extends Delivery = Delivery> implements Task {
     } finally {
       await Promise.all(sending)
     }
-    const wait = (await this.#parts.store.untilDue()) ?? LONGEST_PERIOD_MS
+    const wait = (await this.#deps.store.untilDue()) ?? LONGEST_PERIOD_MS
     this.#period = Math.min(Math.max(wait, 50), LONGEST_PERIOD_MS)
   }
 
   async #claim(most: number, signal: AbortSignal): Promise<readonly T[]> {
     if (most === 0 || signal.aborted) return []
-    return this.#parts.store.claim(most, this.#parts.leaseMs)
+    return this.#deps.store.claim(most, this.#deps.leaseMs)
   }
 
   async #deliver(delivery: T, signal: AbortSignal): Promise<void> {
-    const { store, attempt, beforeGivingUp, noun, log } = this.#parts
+    const { store, attempt, beforeGivingUp, noun, log } = this.#deps
     const { job, attempts } = delivery
     const at = new Date().toISOString()
     const { isFinal, ...sent } = await attempt(delivery, signal)
@@ -115,6 +115,6 @@ export class DeliveryQueue<T extends Delivery = Delivery> implements Task {
   // The reservation expires, and then this or another node tries again.
   #say(delivery: T, error: unknown, signal: AbortSignal): void {
     if (signal.aborted) return
-    this.#parts.log.warn({ err: error, job: delivery.job }, `cannot send a ${this.#parts.noun}`)
+    this.#deps.log.warn({ err: error, job: delivery.job }, `cannot send a ${this.#deps.noun}`)
   }
 }

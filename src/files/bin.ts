@@ -44,10 +44,10 @@ export class FileBin {
   readonly #uid: number
 
   /** `dataHome` is the folder in which programs keep the user's data. */
-  constructor(parts: { readonly home: Bytes; readonly dataHome: Bytes; readonly uid: number }) {
-    this.#userHome = parts.home
-    this.#home = posix.join(parts.dataHome, 'Trash')
-    this.#uid = parts.uid
+  constructor(deps: { readonly home: Bytes; readonly dataHome: Bytes; readonly uid: number }) {
+    this.#userHome = deps.home
+    this.#home = posix.join(deps.dataHome, 'Trash')
+    this.#uid = deps.uid
   }
 
   /** Moves files, folders or links to the bin, or deletes them for good. */

@@ -24,7 +24,7 @@ import { about } from './problems.ts'
 import { type Crossing, modeAfter, SET_GROUP } from './shared-folder.ts'
 
 /** `target` is the final path of the copy. With `isMove`, the original must be removable, and the copy reaches the disk. */
-export interface CopyParts extends Crossing {
+export interface CopyDeps extends Crossing {
   readonly from: Bytes
   readonly target: Bytes
   readonly isMove: boolean
@@ -35,20 +35,20 @@ export interface CopyParts extends Crossing {
  * replaces an entry during the copy. In a shared folder, colleagues get the owner's permissions.
  */
 export class TreeCopy {
-  readonly #parts: CopyParts
+  readonly #deps: CopyDeps
   /** The entries of the original, by their paths below its top. */
   readonly #originals = new Map<Bytes, Stats>()
   /** The first copies of files with several names, by the device and inode of the original. */
   readonly #linked = new Map<string, { readonly path: Bytes; readonly ino: number }>()
   #draft: Bytes = ''
 
-  constructor(parts: CopyParts) {
-    this.#parts = parts
+  constructor(deps: CopyDeps) {
+    this.#deps = deps
   }
 
   /** Writes the copy to `draft`. Its folders stay writable until `finish`, so that the caller can remove it. */
-  async write(draft: Bytes, from = this.#parts.from, below: Bytes = ''): Promise<void> {
-    const [original, target] = [this.#parts.from + below, this.#parts.target + below]
+  async write(draft: Bytes, from = this.#deps.from, below: Bytes = ''): Promise<void> {
+    const [original, target] = [this.#deps.from + below, this.#deps.target + below]
     if (below === '') this.#draft = draft
     const copy = async (source: Bytes): Promise<void> => {
       const found = await stat(source)
@@ -65,7 +65,7 @@ export class TreeCopy {
       }
       await about(target, 'create', () => mkdir(onDisk(draft), this.#modeOf(found) | 0o700))
       await withPinned(onDisk(draft), PIN | constants.O_DIRECTORY, async (folder) => {
-        if (this.#parts.enters) await this.#setMode(folder, found)
+        if (this.#deps.enters) await this.#setMode(folder, found)
         for (const name of await readdir(source, 'latin1')) {
           await this.write(`${folder}/${name}`, `${source}/${name}`, `${below}/${name}`)
         }
@@ -77,7 +77,7 @@ export class TreeCopy {
   /** Throws FILE_CLOSED if a program has changed the original since it was copied. */
   async requireUnchanged(): Promise<void> {
     for (const [below, found] of this.#originals) {
-      const path = this.#parts.from + below
+      const path = this.#deps.from + below
       const now = await lstat(onDisk(path)).catch(() => undefined)
       if (now?.ctimeMs === found.ctimeMs && now.size === found.size) continue
       const message = `${shownText(path)} changed during the move. Try again when no program writes to it.`
@@ -107,8 +107,8 @@ export class TreeCopy {
   async finish(): Promise<void> {
     for (const [below, found] of [...this.#originals].toReversed()) {
       if (!found.isDirectory()) continue
-      const path = onDisk(this.#parts.target + below)
-      if (!this.#parts.enters) await this.#setMode(path, found)
+      const path = onDisk(this.#deps.target + below)
+      if (!this.#deps.enters) await this.#setMode(path, found)
       await keepTimes(path, found)
     }
   }
@@ -120,7 +120,7 @@ export class TreeCopy {
     }
     if (!found.isSymbolicLink())
       await about(from, 'read', () => access(onDisk(from), constants.R_OK))
-    if (!this.#parts.isMove) return
+    if (!this.#deps.isMove) return
     const parent = posix.dirname(from)
     await about(parent, 'change', () => access(onDisk(parent), constants.W_OK | constants.X_OK))
     if (found.isDirectory() && found.dev !== (this.#originals.get('') ?? found).dev) {
@@ -152,7 +152,7 @@ export class TreeCopy {
   async #copyFile(source: Bytes, to: Bytes, found: Stats): Promise<void> {
     const { O_CREAT, O_EXCL } = constants
     await withPinned(onDisk(to), O_CREAT | O_EXCL, async (copy) => {
-      const inherited = (this.#parts.enters ?? this.#parts.leaves) && (await stat(copy)).gid
+      const inherited = (this.#deps.enters ?? this.#deps.leaves) && (await stat(copy)).gid
       await copyContent(source, copy, found)
       // Node also copies the group.
       if (inherited !== undefined) await chown(copy, -1, inherited).catch(() => undefined)
@@ -162,14 +162,14 @@ export class TreeCopy {
           // A file system without permissions is good enough for a plain copy.
           if ((found.mode & 0o7777) !== this.#modeOf(found)) throw error
         })
-      if (!this.#parts.isMove) return
+      if (!this.#deps.isMove) return
       const file = await open(copy)
       await file.sync().finally(() => file.close())
     })
   }
 
   #modeOf(found: Stats): number {
-    return modeAfter(this.#parts, found)
+    return modeAfter(this.#deps, found)
   }
 
   async #setMode(folder: Buffer | string, found: Stats): Promise<void> {

@@ -25,7 +25,7 @@ import { Uploads } from './uploads.ts'
 const HEADER_BYTES = 1024 * 1024
 
 /** The account and the folders of a file server. */
-interface FileServerParts {
+interface FileServerDeps {
   readonly home: Bytes
   readonly dataHome: Bytes
   readonly uid: number
@@ -43,8 +43,8 @@ type Answer = (request: IncomingMessage, response: ServerResponse, ask: never) =
  * Serves the files of the account that runs it to nodes, over HTTP on a unix socket. The path names an operation, and
  * the query has its arguments as JSON. Every file operation has the permissions of the account, and only those.
  */
-export function fileServer(parts: FileServerParts): Server {
-  const { home, dataHome, uid, environment, onUsed, onUnused } = parts
+export function fileServer(deps: FileServerDeps): Server {
+  const { home, dataHome, uid, environment, onUsed, onUnused } = deps
   const listing = new FolderListing({ home })
   const bin = new FileBin({ home, dataHome, uid })
   const uploads = new Uploads({ bin })

@@ -35,10 +35,10 @@ interface Acls {
  * change only own entries. A file with a hard link outside keeps its permissions, which all its names share.
  */
 export class MovedAccess {
-  readonly #parts: Crossing & { readonly acls: Acls | undefined }
+  readonly #deps: Crossing & { readonly acls: Acls | undefined }
 
-  private constructor(parts: Crossing & { readonly acls: Acls | undefined }) {
-    this.#parts = parts
+  private constructor(deps: Crossing & { readonly acls: Acls | undefined }) {
+    this.#deps = deps
   }
 
   /** Throws FILE_CLOSED if the move needs ACLs, and this machine cannot set them. */
@@ -49,7 +49,7 @@ export class MovedAccess {
 
   /** Returns false if former colleagues would keep access after a rename, as owners or through a hard link. */
   async canWithdraw(path: Bytes): Promise<boolean> {
-    const { leaves, acls } = this.#parts
+    const { leaves, acls } = this.#deps
     if (leaves === undefined) return true
     const isShared = ({ pinned, found }: TreeEntry) =>
       leaves.isTeam && acls ? grantsOf(acls, pinned).length > 0 : (found.mode & 0o020) !== 0
@@ -58,7 +58,7 @@ export class MovedAccess {
 
   /** Changes the permissions at the new path. Returns the paths below it that keep theirs. */
   async follow(target: Bytes): Promise<readonly Bytes[]> {
-    const { enters, acls } = this.#parts
+    const { enters, acls } = this.#deps
     return within(enters, target, async (path) => {
       if (enters?.isTeam && acls) return shareWithTeam(acls, enters.top, path)
       const parent = await stat(onDisk(posix.dirname(path)))
@@ -68,10 +68,10 @@ export class MovedAccess {
 
   /** Gives an entry the group that a new one would have, and no ACL of a team. */
   #giveMode({ pinned, found }: TreeEntry, parent: Stats): void {
-    const { acls } = this.#parts
+    const { acls } = this.#deps
     const isFolder = found.isDirectory()
     const inherited = parent.mode & SET_GROUP
-    const mode = modeAfter(this.#parts, found)
+    const mode = modeAfter(this.#deps, found)
     if (acls) removeAcl(acls, pinned, { mode, isFolder })
     chownSync(pinned, -1, inherited ? parent.gid : (getegid?.() ?? -1))
     chmodSync(pinned, mode | (isFolder ? inherited : 0))

@@ -15,7 +15,7 @@ import type { Crossing } from './shared-folder.ts'
 
 const NAMED_PATHS = 3
 
-interface RelocationParts {
+interface RelocationDeps {
   readonly bin: Pick<FileBin, 'put' | 'replacing'>
   readonly home: Bytes
 }
@@ -29,10 +29,10 @@ interface Route extends Crossing, Pick<Relocation, 'ifExists'> {
 
 /** Moves and copies files and folders. Each of them arrives completely, or nothing changes. */
 export class Relocations {
-  readonly #parts: RelocationParts
+  readonly #deps: RelocationDeps
 
-  constructor(parts: RelocationParts) {
-    this.#parts = parts
+  constructor(deps: RelocationDeps) {
+    this.#deps = deps
   }
 
   /** Moves files, folders or links into a folder, also on another file system. */
@@ -69,7 +69,7 @@ export class Relocations {
 
   async #move(route: Route): Promise<string | undefined> {
     const { from, own, target, leaves, enters } = route
-    if (contains(own, await about(this.#parts.home, 'access', () => realPath(this.#parts.home)))) {
+    if (contains(own, await about(this.#deps.home, 'access', () => realPath(this.#deps.home)))) {
       const message = `${shownText(from)} contains your home directory, so it cannot be moved.`
       throw new AtelierError('FILE_CLOSED', message)
     }
@@ -92,7 +92,7 @@ export class Relocations {
     requireNoWriter(own)
     if (leaves !== undefined && leaves.top !== enters?.top) {
       // The programs of colleagues cannot be seen, and may still write to the original.
-      await this.#copy(route, () => this.#parts.bin.put(from))
+      await this.#copy(route, () => this.#deps.bin.put(from))
       return `${shownText(posix.basename(from))} had to be copied. The original is in the bin of ${shownText(leaves.top)}. If a colleague's program still works on it, its results arrive there.`
     }
     const leaving = draftIn(posix.dirname(from))
@@ -135,7 +135,7 @@ export class Relocations {
   }
 
   #arrive({ target, ifExists }: Route, put: () => Promise<void>): Promise<void> {
-    return ifExists === 'replace' ? this.#parts.bin.replacing(target, put) : put()
+    return ifExists === 'replace' ? this.#deps.bin.replacing(target, put) : put()
   }
 }
 

@@ -226,14 +226,14 @@ function tooLarge(target: Bytes): AtelierError {
 /** Writes the body to the file. Returns true if the file is complete then. */
 async function write(
   file: FileHandle,
-  parts: {
+  deps: {
     readonly body: Readable
     readonly from: number
     readonly size: number
     readonly onWritten: (end: number) => void
   },
 ): Promise<boolean> {
-  const { body, from, size, onWritten } = parts
+  const { body, from, size, onWritten } = deps
   let end = from
   for await (const chunk of body as AsyncIterable<Buffer>) {
     if (end + chunk.length > size) {

@@ -99,13 +99,13 @@ function localHead(entry: ZipEntry): Buffer {
   return Buffer.concat([head, entry.name, more])
 }
 
-function dataDescriptor(parts: {
+function dataDescriptor(deps: {
   readonly sum: number
   readonly packed: number
   readonly size: number
   readonly isLarge: boolean
 }): Buffer {
-  const { sum, packed, size, isLarge } = parts
+  const { sum, packed, size, isLarge } = deps
   const bytes = isLarge ? 8 : 4
   return fields([0x08_07_4b_50, 4], [sum, 4], [packed, bytes], [size, bytes])
 }
@@ -137,12 +137,12 @@ function directoryRecord({ entry, sum, packed, size, start }: Listed): Buffer {
   return Buffer.concat([head, entry.name, more])
 }
 
-function directoryEnd(parts: {
+function directoryEnd(deps: {
   readonly count: number
   readonly length: number
   readonly start: number
 }): Buffer {
-  const { count, length, start } = parts
+  const { count, length, start } = deps
   const counted = Math.min(count, 0xff_ff)
   const end = fields(
     [0x06_05_4b_50, 4],

@@ -23,7 +23,7 @@ interface ConnectionsAllowed {
 
 /** Counts open connections, in total and per address, and refuses those above the limits. */
 export class ConnectionLimits {
-  readonly #parts
+  readonly #deps
   readonly #open = new Map<string, number>()
   /** The open connections above a limit, with the error for their requests. */
   readonly refused = new Map<string, AtelierError>()
@@ -35,14 +35,14 @@ export class ConnectionLimits {
   readonly #loggedAt = new Map<string, number>()
   #all = 0
 
-  constructor(parts: {
+  constructor(deps: {
     /** Returns the current limits; read for each connection. */
     readonly allowed: () => ConnectionsAllowed
     /** True for addresses without a limit of their own. */
     readonly isTrusted: (address: string) => boolean
     readonly log: Log
   }) {
-    this.#parts = parts
+    this.#deps = deps
   }
 
   /** Also counts the connections of this server. */
@@ -78,7 +78,7 @@ export class ConnectionLimits {
   }
 
   #refusal(address: string, ofClient: number): AtelierError | undefined {
-    const { all, perClient } = this.#parts.allowed()
+    const { all, perClient } = this.#deps.allowed()
     if (this.#all > all) {
       this.#warn('server.connections', { limit: all })
       return new AtelierError(
@@ -86,7 +86,7 @@ export class ConnectionLimits {
         `This server has reached its limit of ${all} open connections. Try again shortly.`,
       )
     }
-    if (ofClient <= perClient || this.nodes.has(address) || this.#parts.isTrusted(address)) return
+    if (ofClient <= perClient || this.nodes.has(address) || this.#deps.isTrusted(address)) return
     this.#warn('server.connections_per_client', { limit: perClient, address })
     return new AtelierError(
       'TOO_MANY_CONNECTIONS',
@@ -98,7 +98,7 @@ export class ConnectionLimits {
     const now = Date.now()
     if (now - (this.#loggedAt.get(key) ?? -Infinity) < LOG_AGAIN_MS) return
     this.#loggedAt.set(key, now)
-    this.#parts.log.warn({ key, ...facts }, 'refusing connections above the limit')
+    this.#deps.log.warn({ key, ...facts }, 'refusing connections above the limit')
   }
 }
 

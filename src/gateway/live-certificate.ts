@@ -14,7 +14,7 @@ const CHECK_MS = 10_000
  * invalid, it logs that once and keeps the old certificate.
  */
 export class LiveCertificate {
-  readonly #parts
+  readonly #deps
   readonly #listeners: ((pair: CertificatePair) => void)[] = []
   #pair: CertificatePair
   #timer: NodeJS.Timeout | undefined
@@ -22,13 +22,13 @@ export class LiveCertificate {
   #problem: { readonly why: string; readonly logged: boolean } | undefined
 
   /** `pair` is the initial content of the files. */
-  constructor(parts: {
+  constructor(deps: {
     readonly files: CertificateFiles
     readonly pair: CertificatePair
     readonly log: Log
   }) {
-    this.#parts = parts
-    this.#pair = parts.pair
+    this.#deps = deps
+    this.#pair = deps.pair
   }
 
   get pair(): CertificatePair {
@@ -61,7 +61,7 @@ export class LiveCertificate {
    */
   check({ requested = false }: { readonly requested?: boolean } = {}): void {
     try {
-      const pair = readCertificatePair(this.#parts.files)
+      const pair = readCertificatePair(this.#deps.files)
       this.#problem = undefined
       if (pair.cert === this.#pair.cert && pair.key === this.#pair.key) return
       this.#pair = pair
@@ -69,7 +69,7 @@ export class LiveCertificate {
       return this.#report(errorMessage(error), requested)
     }
     for (const listener of this.#listeners) listener(this.#pair)
-    this.#parts.log.info({ expiresAt: this.#pair.expiresAt }, 'loaded a new certificate')
+    this.#deps.log.info({ expiresAt: this.#pair.expiresAt }, 'loaded a new certificate')
     this.#logExpired()
   }
 
@@ -77,13 +77,13 @@ export class LiveCertificate {
     const before = this.#problem?.why === why ? this.#problem : undefined
     const isTime = before !== undefined || requested
     if (isTime && before?.logged !== true) {
-      this.#parts.log.error({ why }, 'cannot use the new certificate; keeping the old one')
+      this.#deps.log.error({ why }, 'cannot use the new certificate; keeping the old one')
     }
     this.#problem = { why, logged: isTime }
   }
 
   #logExpired(): void {
-    const why = overdue(this.#pair, this.#parts.files)
-    if (why !== undefined) this.#parts.log.error({ why }, 'the certificate has expired')
+    const why = overdue(this.#pair, this.#deps.files)
+    if (why !== undefined) this.#deps.log.error({ why }, 'the certificate has expired')
   }
 }

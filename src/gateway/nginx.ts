@@ -72,15 +72,15 @@ function holders(nodes: readonly string[], named: NamedNodes): string {
  * replaced atomically, and is checked by nginx first.
  */
 export class Upstreams {
-  readonly #parts
+  readonly #deps
   /**
    * The content that nginx last loaded. The first update always reloads nginx, because an earlier
    * process may have ended between writing and reloading.
    */
   #loaded: string | undefined
 
-  constructor(parts: { file: string; nginx: Pick<Nginx, 'check' | 'reload'> }) {
-    this.#parts = parts
+  constructor(deps: { file: string; nginx: Pick<Nginx, 'check' | 'reload'> }) {
+    this.#deps = deps
   }
 
   /**
@@ -91,24 +91,24 @@ export class Upstreams {
     const text = upstreamFile(nodes, named)
     if (text === this.#loaded) return false
     if (text !== (await this.#read())) {
-      await this.#parts.nginx.check(text)
+      await this.#deps.nginx.check(text)
       await this.#write(text)
     }
-    await this.#parts.nginx.reload()
+    await this.#deps.nginx.reload()
     this.#loaded = text
     return true
   }
 
   async #read(): Promise<string | undefined> {
-    return readFile(this.#parts.file, 'utf8').catch(ignoring('ENOENT'))
+    return readFile(this.#deps.file, 'utf8').catch(ignoring('ENOENT'))
   }
 
   async #write(text: string): Promise<void> {
     // nginx reads only *.conf, so it ignores the temporary file.
-    const fresh = `${this.#parts.file}.new`
+    const fresh = `${this.#deps.file}.new`
     try {
       await writeFile(fresh, text, { mode: 0o644, flush: true })
-      await rename(fresh, this.#parts.file)
+      await rename(fresh, this.#deps.file)
     } catch (error) {
       await rm(fresh, { force: true })
       throw error
@@ -199,13 +199,13 @@ export function namedNodes(nodes: readonly NodeFacts[], port?: number): NamedNod
  * and must not change the nginx configuration.
  */
 export class Debounced {
-  readonly #parts
+  readonly #deps
   #value: string | undefined
   #since = -Infinity
 
   /** `now` is a monotonic clock in ms. */
-  constructor(parts: { settleMs: number; now: () => number }) {
-    this.#parts = parts
+  constructor(deps: { settleMs: number; now: () => number }) {
+    this.#deps = deps
   }
 
   /**
@@ -213,11 +213,11 @@ export class Debounced {
    * is accepted immediately.
    */
   isStable(value: string): boolean {
-    const now = this.#parts.now()
+    const now = this.#deps.now()
     if (value !== this.#value) {
       if (this.#value !== undefined) this.#since = now
       this.#value = value
     }
-    return now - this.#since >= this.#parts.settleMs
+    return now - this.#since >= this.#deps.settleMs
   }
 }

@@ -82,14 +82,14 @@ export function sendRedirect(
 /** Makes a plain HTTP server redirect everything to HTTPS permanently, except `/health`. */
 export function redirectToHttps(
   server: Server,
-  parts: {
+  deps: {
     readonly toHttps: (request: IncomingMessage) => string | undefined
     /** Handles `/health`. */
     readonly control: RequestListener
     readonly guard: { refusalOf(request: IncomingMessage): AtelierError | undefined }
   },
 ): void {
-  const { toHttps, control, guard } = parts
+  const { toHttps, control, guard } = deps
   server.on('request', (request, response) => {
     const refusal = guard.refusalOf(request)
     if (refusal !== undefined) return endWithError(request.socket, refusal)

@@ -105,7 +105,7 @@ export function measureAnswers(server: Server, times: AnswerTimer): void {
   })
 }
 
-export interface RequestGuardParts {
+export interface RequestGuardDeps {
   readonly limits: ConnectionLimits
   readonly bodies: Pick<StalledBodies, 'watch'>
   readonly clients: Pick<Clients, 'clientOf' | 'isFromPeer' | 'isTrusted'>
@@ -119,14 +119,14 @@ export interface RequestGuardParts {
 
 /** Applies the limits on connections, determines the requested host, and enforces HTTPS. */
 export class NodeRequestGuard implements RequestGuard {
-  readonly #parts: RequestGuardParts
+  readonly #deps: RequestGuardDeps
 
-  constructor(parts: RequestGuardParts) {
-    this.#parts = parts
+  constructor(deps: RequestGuardDeps) {
+    this.#deps = deps
   }
 
   refusalOf(request: IncomingMessage): AtelierError | undefined {
-    const { limits, bodies, clients, toHttps } = this.#parts
+    const { limits, bodies, clients, toHttps } = this.#deps
     const { headers, socket } = request
     const { remoteAddress = '' } = socket
     if (headers[HOP_HEADER] !== undefined) this.#noteNode(request, remoteAddress)
@@ -142,13 +142,13 @@ export class NodeRequestGuard implements RequestGuard {
   }
 
   redirectOf(request: IncomingMessage): string | undefined {
-    const { toHttps, elsewhere } = this.#parts
+    const { toHttps, elsewhere } = this.#deps
     return this.#lacksTls(request) ? toHttps?.(request) : elsewhere(request)
   }
 
   /** True for a request from the network without TLS, although this node supports TLS. */
   #lacksTls(request: IncomingMessage): boolean {
-    const { toHttps, clients } = this.#parts
+    const { toHttps, clients } = this.#deps
     const { headers, socket, url } = request
     if (toHttps === undefined || 'encrypted' in socket || isFromHere(socket)) return false
     // Exempt health checks of load balancers, and requests from nodes that have not restarted since
@@ -158,7 +158,7 @@ export class NodeRequestGuard implements RequestGuard {
   }
 
   #noteNode(request: IncomingMessage, address: string): void {
-    const { clients, limits } = this.#parts
+    const { clients, limits } = this.#deps
     try {
       if (clients.isFromPeer(request)) limits.nodes.add(address)
     } catch {

@@ -23,7 +23,7 @@ function canResolve(userAgent = '', address: string): boolean {
   return !isSafari || !new URL(address).hostname.endsWith('.localhost')
 }
 
-interface WebAppsParts {
+interface WebAppsDeps {
   /** Returns the configured domain of web apps (`routing.app_domain`). */
   readonly domain: () => string | undefined
   /** Returns the address of Atelier for browsers, if it is known. */
@@ -42,17 +42,17 @@ interface WebAppsParts {
  * All further requests go through the session proxy.
  */
 export class WebApps implements AppRequests {
-  readonly #parts: WebAppsParts
+  readonly #deps: WebAppsDeps
 
-  constructor(parts: WebAppsParts) {
-    this.#parts = parts
+  constructor(deps: WebAppsDeps) {
+    this.#deps = deps
   }
 
   handle(request: IncomingMessage, response: ServerResponse): boolean {
     // The first node has already done this.
     if (request.headers[HOP_HEADER] !== undefined) return false
     const { url = '' } = request
-    const app = appOfHost(request.headers.host, this.#parts.domain())
+    const app = appOfHost(request.headers.host, this.#deps.domain())
     if (app === undefined && isSessionTraffic(url)) return false
     const answer = this.#answerTo(request, app)
     if (answer === undefined) {
@@ -70,7 +70,7 @@ export class WebApps implements AppRequests {
   refusalOf(request: IncomingMessage): AtelierError | undefined {
     if (request.headers[HOP_HEADER] !== undefined) return undefined
     const { url = '' } = request
-    const app = appOfHost(request.headers.host, this.#parts.domain())
+    const app = appOfHost(request.headers.host, this.#deps.domain())
     if (app === 'invalid' || !url.startsWith('/')) return new AtelierError('NOT_FOUND')
     if (app === undefined) return misplaced(url)
     request.url = appRequestUrl(app, url)
@@ -82,7 +82,7 @@ export class WebApps implements AppRequests {
    * app. Undefined if it is not known.
    */
   homeOf(request: IncomingMessage): string | undefined {
-    const { domain, publicUrl, cookie, clientOf } = this.#parts
+    const { domain, publicUrl, cookie, clientOf } = this.#deps
     const { headers } = request
     const app = appOfHost(headers.host, domain())
     if (typeof app !== 'object') return undefined
@@ -132,7 +132,7 @@ export class WebApps implements AppRequests {
     request: IncomingMessage,
     response: ServerResponse,
   ): Promise<void> {
-    const { signIns, access, clientOf, codes, domain } = this.#parts
+    const { signIns, access, clientOf, codes, domain } = this.#deps
     if (!comesFromUs(request, 'request')) throw new AtelierError('SESSION_NOT_FOUND')
     const visitor = await signIns.visitor(request)
     if (visitor === undefined) throw new AtelierError('NOT_SIGNED_IN')
@@ -157,7 +157,7 @@ export class WebApps implements AppRequests {
 
   /** Signs the browser in at the app's address with a one-time code. */
   async #signIn(app: WebApp, request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { clientOf, codes, cookie } = this.#parts
+    const { clientOf, codes, cookie } = this.#deps
     if (!comesFromUs(request, 'request')) throw new AtelierError('SESSION_NOT_FOUND')
     const { scheme } = clientOf(request)
     const address = `${scheme}://${request.headers.host}`

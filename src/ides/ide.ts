@@ -174,7 +174,7 @@ export interface Program {
 type FindProgram = () => Promise<Program>
 
 /** What an IDE that Atelier installs is built from. */
-export interface IdeParts {
+export interface IdeDeps {
   readonly find: FindProgram
   /** What the node's installation adds to the context of each session. */
   readonly installation?: Pick<

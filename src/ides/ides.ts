@@ -73,7 +73,7 @@ export class Ides {
     imageClusters?: readonly string[]
     /** Whether sessions may run on other hosts, whose Python may differ from that of this server. */
     hasOtherHosts?: boolean
-    /** See `IdeParts.keepsOutput`. */
+    /** See `IdeDeps.keepsOutput`. */
     keepsOutput?: boolean
     /** The gallery of VS Code's extensions. */
     gallery?: string | undefined

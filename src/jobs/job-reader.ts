@@ -3,7 +3,7 @@ import { HintedReader } from '../system/hinted-reader.ts'
 import type { JobHints, JobStore } from './job-store.ts'
 import type { RunningJobs } from './running-jobs.ts'
 
-interface JobReaderParts {
+interface JobReaderDeps {
   readonly store: Pick<JobStore, 'unfinished' | 'some'>
   readonly unfinished: RunningJobs
   readonly log: Log
@@ -11,16 +11,16 @@ interface JobReaderParts {
 
 /** Keeps the cached jobs equal to the jobs table. */
 export class JobReader extends HintedReader implements JobHints {
-  readonly #parts: JobReaderParts
+  readonly #deps: JobReaderDeps
 
-  constructor(parts: JobReaderParts) {
-    super({ log: parts.log, what: 'jobs' })
-    this.#parts = parts
+  constructor(deps: JobReaderDeps) {
+    super({ log: deps.log, what: 'jobs' })
+    this.#deps = deps
   }
 
   /** Reads all jobs that have not ended, cached jobs that have ended since, and those in `hinted`. */
   async readAll(hinted: readonly string[] = []): Promise<void> {
-    const { store, unfinished } = this.#parts
+    const { store, unfinished } = this.#deps
     const before = unfinished.all()
     const since = performance.now()
     const rows = await store.unfinished()
@@ -32,7 +32,7 @@ export class JobReader extends HintedReader implements JobHints {
 
   protected async readSome(ids: readonly string[]): Promise<void> {
     if (ids.length === 0) return
-    const { store, unfinished } = this.#parts
+    const { store, unfinished } = this.#deps
     const since = performance.now()
     const rows = await store.some(ids)
     unfinished.apply(rows, since)

@@ -36,7 +36,7 @@ export interface SubmittedJob {
   readonly replayed: boolean
 }
 
-interface JobsParts {
+interface JobsDeps {
   readonly store: JobStore
   readonly unfinished: RunningJobs
   readonly grants: Pick<Grants, 'grantJob'>
@@ -61,10 +61,10 @@ interface JobsParts {
  * reconciler of the job's node carries it out.
  */
 export class Jobs {
-  readonly #parts: JobsParts
+  readonly #deps: JobsDeps
 
-  constructor(parts: JobsParts) {
-    this.#parts = parts
+  constructor(deps: JobsDeps) {
+    this.#deps = deps
   }
 
   /**
@@ -82,17 +82,17 @@ export class Jobs {
     const replayed = await this.#replay(user, once)
     if (replayed !== undefined) return { job: replayed, replayed: true }
     const { job, maxUnfinished } = await this.prepare(user, wish, from, 'user')
-    const inserted = await this.#parts.placement.place(jobPlacementWish(job), async (node) => {
+    const inserted = await this.#deps.placement.place(jobPlacementWish(job), async (node) => {
       const placed = { ...job, node }
       return this.#known(
         once === undefined
-          ? await this.#parts.store.insert(placed, maxUnfinished)
-          : await this.#parts.store.insertOnce(placed, once, maxUnfinished),
+          ? await this.#deps.store.insert(placed, maxUnfinished)
+          : await this.#deps.store.insertOnce(placed, once, maxUnfinished),
       )
     })
     // Another request with the same key was faster.
     if (inserted === undefined) return this.submitJob(user, wish, once, from)
-    this.#parts.reconcile()
+    this.#deps.reconcile()
     return { job: inserted, replayed: false }
   }
 
@@ -109,20 +109,20 @@ export class Jobs {
   ): Promise<{ readonly job: Omit<NewJob, 'node'>; readonly maxUnfinished: number | null }> {
     const { request, granted, maxUnfinished } = await this.#grant(user, wish)
     // The runs of a schedule continue if the site later changes its mail.
-    if (schedule === null) await this.#parts.checkNotify(user, request)
-    const ofScript = await this.#parts.scripts.take(request, by, wish.text)
+    if (schedule === null) await this.#deps.checkNotify(user, request)
+    const ofScript = await this.#deps.scripts.take(request, by, wish.text)
     const job = { ...request, ...granted, ...ofScript, id: newId(), session, schedule, tick }
     return { job: { ...job, origin }, maxUnfinished }
   }
 
   /** Returns what the `#SBATCH` lines of a request's script would do; undefined if it has none. Throws like `prepare`. */
   async planScript(user: string, wish: JobWish): Promise<BatchPlan | undefined> {
-    return this.#parts.scripts.plan((await this.#grant(user, wish)).request)
+    return this.#deps.scripts.plan((await this.#grant(user, wish)).request)
   }
 
   /** Returns the matching jobs, newest first. */
   async listJobs(query: JobListQuery): Promise<readonly WorkbenchJob[]> {
-    return this.#parts.store.list(query)
+    return this.#deps.store.list(query)
   }
 
   /** Returns the user's job with this id. Throws JOB_NOT_FOUND, also for other users' jobs. */
@@ -134,9 +134,9 @@ export class Jobs {
 
   /** Returns the job with this id, of any user. Throws JOB_NOT_FOUND. */
   async findJob(id: string): Promise<WorkbenchJob> {
-    const job = await this.#parts.store.get(id)
+    const job = await this.#deps.store.get(id)
     if (job === undefined) throw new AtelierError('JOB_NOT_FOUND')
-    this.#parts.unfinished.apply([job])
+    this.#deps.unfinished.apply([job])
     return job
   }
 
@@ -154,9 +154,9 @@ export class Jobs {
       const job = await this.getJob(user, id)
       const changes = stopChanges(job, force, by)
       if (changes === undefined) return job
-      const changed = this.#known(await this.#parts.store.update(id, job.version, changes))
+      const changed = this.#known(await this.#deps.store.update(id, job.version, changes))
       if (changed !== undefined) {
-        this.#parts.reconcile()
+        this.#deps.reconcile()
         return changed
       }
       await delay(Math.random() * 10 * attempt)
@@ -178,37 +178,37 @@ export class Jobs {
   /** Validates a request, and returns it with its user and cluster, and with what the user's limits grant to it. */
   async #grant(user: string, wish: JobWish) {
     const request = jobRequest(wish)
-    checkRequest(request, this.#parts.commands())
-    checkWebhook(request.webhook, this.#parts.webhookHosts())
-    const grant = await this.#parts.grants.grantJob(user, request)
+    checkRequest(request, this.#deps.commands())
+    checkWebhook(request.webhook, this.#deps.webhookHosts())
+    const grant = await this.#deps.grants.grantJob(user, request)
     const { maxUnfinished, cluster: other, ...granted } = grant
-    const cluster = other ?? request.cluster ?? this.#parts.defaultCluster
+    const cluster = other ?? request.cluster ?? this.#deps.defaultCluster
     await this.#requireCluster(cluster)
     return { request: { ...request, user, cluster }, granted, maxUnfinished }
   }
 
   async #replay(user: string, once: Idempotency | undefined): Promise<WorkbenchJob | undefined> {
     if (once === undefined) return undefined
-    await this.#parts.gate.wait(TAKE_BACK_MS)
-    const earlier = await this.#parts.store.submittedWith(user, once.key)
+    await this.#deps.gate.wait(TAKE_BACK_MS)
+    const earlier = await this.#deps.store.submittedWith(user, once.key)
     if (earlier === undefined) return undefined
     if (earlier.fingerprint !== once.fingerprint) throw new AtelierError('IDEMPOTENCY_KEY_REUSED')
     this.#known(earlier.job)
-    this.#parts.reconcile()
+    this.#deps.reconcile()
     return earlier.job
   }
 
   // If the Launcher does not respond, accept the name; the job then waits for the Launcher.
   async #requireCluster(cluster: string | null): Promise<void> {
     if (cluster === null) return
-    const known = await this.#parts.clusters().catch(() => undefined)
+    const known = await this.#deps.clusters().catch(() => undefined)
     if (known === undefined || known.includes(cluster)) return
     const message = `There is no Launcher cluster with this name. Available: ${known.join(', ')}.`
     throw new AtelierError('CLUSTER_UNKNOWN', message)
   }
 
   #known(row: WorkbenchJob | undefined): WorkbenchJob | undefined {
-    if (row !== undefined) this.#parts.unfinished.apply([row])
+    if (row !== undefined) this.#deps.unfinished.apply([row])
     return row
   }
 }

@@ -22,7 +22,7 @@ export class ExternalClusters {
   readonly closed?: string | undefined
   readonly #launcher: Pick<LauncherClusters, 'status'>
 
-  constructor(parts: {
+  constructor(deps: {
     configured: {
       readonly clusters: Readonly<Record<string, ClusterKind>>
       readonly default_cluster?: string | undefined
@@ -30,7 +30,7 @@ export class ExternalClusters {
     closed?: string | undefined
     launcher: Pick<LauncherClusters, 'status'>
   }) {
-    const { clusters, default_cluster: standard = null } = parts.configured
+    const { clusters, default_cluster: standard = null } = deps.configured
     // Local runs sessions on this server, also with another plugin.
     const external = Object.entries(clusters).filter(
       ([name, { type }]) => type !== 'local' && name !== LOCAL_CLUSTER,
@@ -40,8 +40,8 @@ export class ExternalClusters {
       shared_jobs ? [name] : [],
     )
     this.standard = this.has(standard) ? standard : null
-    this.closed = parts.closed
-    this.#launcher = parts.launcher
+    this.closed = deps.closed
+    this.#launcher = deps.launcher
   }
 
   /** True for the name of an external cluster; null means the node's own Launcher. */

@@ -70,14 +70,14 @@ export class OutageLog {
   #backAt: number | undefined
 
   /** `service` begins a sentence, such as "the database". `now` returns the monotonic time in ms. */
-  constructor(parts: {
+  constructor(deps: {
     readonly log: OutageLines
     readonly service: string
     readonly now?: () => number
   }) {
-    this.#log = parts.log
-    this.#service = parts.service
-    this.#now = parts.now ?? (() => performance.now())
+    this.#log = deps.log
+    this.#service = deps.service
+    this.#now = deps.now ?? (() => performance.now())
   }
 
   /** True from the first failed request until the service works steadily again. */

@@ -53,17 +53,17 @@ const REMIND_RUNS = 60
 export class LogRejections implements Task {
   readonly name = 'tell-rejections'
   readonly period = 60_000
-  readonly #parts
+  readonly #deps
   readonly #logged = new Map<Rejection, number>()
   /** The number at the last run, and the number of runs since the last line. */
   readonly #recurring = new Map<Rejection, { readonly seen: number; readonly runs: number }>()
 
-  constructor(parts: { membership: Pick<Membership, 'counts'>; log: Log }) {
-    this.#parts = parts
+  constructor(deps: { membership: Pick<Membership, 'counts'>; log: Log }) {
+    this.#deps = deps
   }
 
   async activate(): Promise<void> {
-    const { rejected } = this.#parts.membership.counts()
+    const { rejected } = this.#deps.membership.counts()
     for (const reason of REJECTIONS) {
       const seen = rejected[reason]
       const last = this.#recurring.get(reason) ?? { seen: 0, runs: REMIND_RUNS }
@@ -75,7 +75,7 @@ export class LogRejections implements Task {
       const datagrams = seen - (this.#logged.get(reason) ?? 0)
       this.#logged.set(reason, seen)
       // Administrators may search their logs for the field `mend`.
-      this.#parts.log.warn({ reason, datagrams, mend: FIXES[reason] }, 'rejected gossip datagrams')
+      this.#deps.log.warn({ reason, datagrams, mend: FIXES[reason] }, 'rejected gossip datagrams')
     }
   }
 }
@@ -106,19 +106,19 @@ export class PublishNodes implements Task {
   readonly name = 'tell-launcher'
   /** The Launcher forgets the list when it restarts. */
   readonly period = 10_000
-  readonly #parts
+  readonly #deps
 
-  constructor(parts: {
+  constructor(deps: {
     membership: Pick<Membership, 'members'>
     launcher: Pick<LauncherClusters, 'setNodes'>
   }) {
-    this.#parts = parts
+    this.#deps = deps
   }
 
   /** Sends the list once. If the Launcher is unavailable, the next period is the retry. */
   async activate(): Promise<void> {
-    const nodes = launcherNodes(this.#parts.membership.members(), new Date())
-    await this.#parts.launcher.setNodes(nodes).catch(() => undefined)
+    const nodes = launcherNodes(this.#deps.membership.members(), new Date())
+    await this.#deps.launcher.setNodes(nodes).catch(() => undefined)
   }
 }
 

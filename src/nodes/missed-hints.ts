@@ -1,6 +1,6 @@
 import type { Task } from '../system/task.ts'
 
-interface ReportMissedHintsParts {
+interface ReportMissedHintsDeps {
   /** Returns how many statements of this node have failed so far. */
   readonly failures: () => number
   /** Asks all nodes to read everything again. Throws DATABASE_UNAVAILABLE. */
@@ -14,20 +14,20 @@ interface ReportMissedHintsParts {
 export class ReportMissedHints implements Task {
   readonly name = 'report-missed-hints'
   readonly period = 2000
-  readonly #parts: ReportMissedHintsParts
+  readonly #deps: ReportMissedHintsDeps
   /** The number of failures at the last report. The first run reports for the previous process. */
   #reported: number | undefined
 
-  constructor(parts: ReportMissedHintsParts) {
-    this.#parts = parts
+  constructor(deps: ReportMissedHintsDeps) {
+    this.#deps = deps
   }
 
   /** Reports once if a statement has failed since the last report. */
   async activate(): Promise<void> {
-    const failures = this.#parts.failures()
+    const failures = this.#deps.failures()
     if (failures === this.#reported) return
     try {
-      await this.#parts.report()
+      await this.#deps.report()
       this.#reported = failures
     } catch {
       // The database logs its outage itself.

@@ -27,7 +27,7 @@ const REGISTER_AGAIN_MS = 500
  * sessions then.
  */
 export class NodeLease {
-  readonly #parts
+  readonly #deps
   readonly #node: Omit<NewNode, 'url' | 'gossipAddress'>
   readonly #rejoin: () => Promise<void>
   #url: string
@@ -41,7 +41,7 @@ export class NodeLease {
   #clockOrigin = clockOrigin()
   #isClockWrong = false
 
-  constructor(parts: {
+  constructor(deps: {
     store: NodeStore
     node: NewNode
     /** False while this node gets no hints. */
@@ -50,12 +50,12 @@ export class NodeLease {
     rejoin?: () => Promise<void>
     log: Log
   }) {
-    const { url, gossipAddress, ...node } = parts.node
-    this.#parts = parts
+    const { url, gossipAddress, ...node } = deps.node
+    this.#deps = deps
     this.#node = node
     this.#url = url
     this.#gossipAddress = gossipAddress
-    this.#rejoin = parts.rejoin ?? (async () => undefined)
+    this.#rejoin = deps.rejoin ?? (async () => undefined)
   }
 
   /** Duration of the lease without renewal, in ms. */
@@ -99,9 +99,9 @@ export class NodeLease {
     const wanted = { ...this.#node, url: this.#url, gossipAddress: this.#gossipAddress }
     let firstRenewal: Date | undefined
     for (;;) {
-      const row = await this.#parts.store.register(wanted)
+      const row = await this.#deps.store.register(wanted)
       if (row !== undefined) return this.#renewed(row)
-      const holder = (await this.#parts.store.all()).find(({ name }) => name === wanted.name)
+      const holder = (await this.#deps.store.all()).find(({ name }) => name === wanted.name)
       firstRenewal ??= holder?.renewedAt
       // The holder is either this server before a crash, or the original of which this server is a copy.
       const mayBeEarlierBoot =
@@ -128,7 +128,7 @@ export class NodeLease {
     const { name, bootId, lease } = this.#node
     const since = performance.now()
     const askedAt = Date.now()
-    const row = await this.#parts.store
+    const row = await this.#deps.store
       .renew({
         name,
         bootId,
@@ -136,12 +136,12 @@ export class NodeLease {
         url: this.#url,
         gossipAddress: this.#gossipAddress,
         databaseMs: this.#databaseMs,
-        listening: this.#parts.listening(),
+        listening: this.#deps.listening(),
         clockAheadMs: this.#clockAheadMs,
         availableMemoryBytes: freemem(),
       })
       .catch((error: unknown) => {
-        this.#parts.log.warn({ err: error }, 'cannot renew the lease of this node')
+        this.#deps.log.warn({ err: error }, 'cannot renew the lease of this node')
         if (MISSING_SCHEMA.includes(systemCode(error) ?? '')) return undefined
         throw error
       })
@@ -151,10 +151,10 @@ export class NodeLease {
       return this.#renewed(row)
     }
     await this.#rejoin()
-    const present = (await this.#parts.store.all()).find((each) => each.name === name)
+    const present = (await this.#deps.store.all()).find((each) => each.name === name)
     // After a failover, the row may be that of an earlier start.
     if (present === undefined || present.startedAt < (this.#row?.startedAt ?? new Date(0))) {
-      this.#parts.log.warn('the database has forgotten this node, so it registers again')
+      this.#deps.log.warn('the database has forgotten this node, so it registers again')
       return this.take()
     }
     // Only a column was missing.
@@ -166,7 +166,7 @@ export class NodeLease {
 
   /** Ends the lease normally; sessions keep running. Never rejects. */
   async release(idleMs?: number): Promise<void> {
-    await this.#parts.store.release(this.#node, idleMs).catch(() => undefined)
+    await this.#deps.store.release(this.#node, idleMs).catch(() => undefined)
   }
 
   #renewed(row: NodeRow): NodeRow {
@@ -185,9 +185,9 @@ export class NodeLease {
     this.#clockOrigin = clockOrigin()
     if (isWrong && !this.#isClockWrong) {
       const fix = 'Synchronize both clocks (NTP): above 30 s, this node cannot start again.'
-      this.#parts.log.warn(`${clockSentence(ahead)} ${fix}`)
+      this.#deps.log.warn(`${clockSentence(ahead)} ${fix}`)
     } else if (!isWrong && this.#isClockWrong) {
-      this.#parts.log.info("The clock of this server agrees with the database's clock again.")
+      this.#deps.log.info("The clock of this server agrees with the database's clock again.")
     }
     this.#isClockWrong = isWrong
   }
@@ -201,20 +201,20 @@ function clockOrigin(): number {
 /** Renews this node's lease, and publishes its load, sessions and draining state by gossip. */
 export class RenewLease implements Task {
   readonly name = 'renew-lease'
-  readonly #parts: RenewLeaseParts
+  readonly #deps: RenewLeaseDeps
 
-  constructor(parts: RenewLeaseParts) {
-    this.#parts = parts
+  constructor(deps: RenewLeaseDeps) {
+    this.#deps = deps
   }
 
   /** Short enough that some renewals can fail before the lease expires. */
   get period(): number {
-    return Math.min(2500, this.#parts.lease.duration / 4)
+    return Math.min(2500, this.#deps.lease.duration / 4)
   }
 
   /** Renews once. If the database is unavailable, the next period is the retry. */
   async activate(): Promise<void> {
-    const { lease, membership, sessionCache, processors, superseded } = this.#parts
+    const { lease, membership, sessionCache, processors, superseded } = this.#deps
     const { name } = membership.local
     const live = sessionCache
       .all()
@@ -231,7 +231,7 @@ export class RenewLease implements Task {
   }
 }
 
-interface RenewLeaseParts {
+interface RenewLeaseDeps {
   readonly lease: NodeLease
   readonly membership: Membership
   readonly sessionCache: SessionCache
@@ -247,10 +247,10 @@ interface RenewLeaseParts {
 export class LoseNodes implements Task {
   readonly name = 'lose-nodes'
   readonly period = 2000
-  readonly #parts: LoseNodesParts
+  readonly #deps: LoseNodesDeps
 
-  constructor(parts: LoseNodesParts) {
-    this.#parts = parts
+  constructor(deps: LoseNodesDeps) {
+    this.#deps = deps
   }
 
   /**
@@ -258,7 +258,7 @@ export class LoseNodes implements Task {
    * after it has held its own lease for a full period.
    */
   async activate(): Promise<void> {
-    const { nodes, lease, membership, store, sessions, sessionCache, log } = this.#parts
+    const { nodes, lease, membership, store, sessions, sessionCache, log } = this.#deps
     if (!this.#mayHaveLost()) return
     await nodes.readAll()
     if (lease.heldFor() < lease.duration) return
@@ -275,7 +275,7 @@ export class LoseNodes implements Task {
 
   /** True if some node does not respond; otherwise the table need not be read. */
   #mayHaveLost(): boolean {
-    const { nodes, membership } = this.#parts
+    const { nodes, membership } = this.#deps
     const isHere = (name: string) => {
       const state = membership.get(name)?.state
       return state !== undefined && state !== 'failed'
@@ -288,7 +288,7 @@ export class LoseNodes implements Task {
 
   /** Returns the names of lost and removed nodes on which sessions still run. */
   #orphaned(): readonly string[] {
-    const { nodes, sessionCache } = this.#parts
+    const { nodes, sessionCache } = this.#deps
     const names = sessionCache
       .all()
       // Sessions on external clusters do not run on their node.
@@ -301,7 +301,7 @@ export class LoseNodes implements Task {
   }
 }
 
-interface LoseNodesParts {
+interface LoseNodesDeps {
   readonly store: Pick<NodeStore, 'lose'>
   readonly sessions: Pick<SessionStore, 'lose'>
   readonly nodes: KnownNodes

@@ -11,7 +11,7 @@ import type { DeadlineChange, NodeRow, NodeState, NodeStore, NodeView } from './
 import type { DeadServers } from './recovery/dead-servers.ts'
 import { ownCommand } from '../system/own-command.ts'
 
-interface NodesParts {
+interface NodesDeps {
   readonly store: NodeStore
   readonly membership: Membership
   readonly sessionCache: SessionCache
@@ -22,15 +22,15 @@ interface NodesParts {
 }
 
 export class Nodes {
-  readonly #parts: NodesParts
+  readonly #deps: NodesDeps
 
-  constructor(parts: NodesParts) {
-    this.#parts = parts
+  constructor(deps: NodesDeps) {
+    this.#deps = deps
   }
 
   /** Returns all nodes, sorted by name. Throws DATABASE_UNAVAILABLE. */
   async listNodes(): Promise<readonly NodeView[]> {
-    return (await this.#parts.store.all()).map((row) => this.#view(row))
+    return (await this.#deps.store.all()).map((row) => this.#view(row))
   }
 
   /**
@@ -38,7 +38,7 @@ export class Nodes {
    * node without sessions.
    */
   async sessionsOf(name: string): Promise<readonly Session[]> {
-    const sessions = this.#parts.sessionCache
+    const sessions = this.#deps.sessionCache
       .all()
       .filter(({ node }) => node === name)
       .sort((a, b) => a.createdAt.getTime() - b.createdAt.getTime() || (a.id < b.id ? -1 : 1))
@@ -48,7 +48,7 @@ export class Nodes {
 
   /** Returns the jobs that have begun on a node and end with its server. */
   jobsOf(name: string): readonly WorkbenchJob[] {
-    const { jobs, externalClusters } = this.#parts
+    const { jobs, externalClusters } = this.#deps
     return jobs.all().filter(({ node, cluster, submittedAt }) => {
       return node === name && !externalClusters.isShared(cluster) && submittedAt !== null
     })
@@ -70,7 +70,7 @@ export class Nodes {
       const message = `The server of ${name} still answers on the network, so its sessions and jobs may be running. Start its node, or switch the server off. To give them up anyway, run: ${ownCommand(`node declare-dead ${name} --force`)}`
       throw new AtelierError('NODE_ONLINE', message)
     }
-    const dead = this.#responds(name) ? undefined : await this.#parts.deadServers.declare(name)
+    const dead = this.#responds(name) ? undefined : await this.#deps.deadServers.declare(name)
     if (dead !== undefined) return this.#view(dead)
     const { leaseUntil, now } = await this.#find(name)
     const seconds = Math.max(1, Math.ceil((leaseUntil.getTime() - now.getTime()) / 1000))
@@ -86,8 +86,8 @@ export class Nodes {
    */
   async removeNode(name: string): Promise<void> {
     const isOff = !this.#responds(name) && !(await this.#mayStillWork(name))
-    if (isOff) await this.#parts.deadServers.declare(name)
-    if (await this.#parts.store.remove(name)) return
+    if (isOff) await this.#deps.deadServers.declare(name)
+    if (await this.#deps.store.remove(name)) return
     await this.#find(name)
     throw new AtelierError('NODE_ONLINE')
   }
@@ -95,39 +95,39 @@ export class Nodes {
   /** True if a node has sessions or jobs, and its server is evidently on. */
   async #mayStillWork(name: string): Promise<boolean> {
     const { sessions, jobs, url } = this.#view(await this.#find(name))
-    return sessions + jobs > 0 && this.#parts.serverAnswers(url)
+    return sessions + jobs > 0 && this.#deps.serverAnswers(url)
   }
 
   #responds(name: string): boolean {
-    return (this.#parts.membership.get(name)?.state ?? 'failed') !== 'failed'
+    return (this.#deps.membership.get(name)?.state ?? 'failed') !== 'failed'
   }
 
   async #setDraining(name: string, draining: boolean, change?: DeadlineChange): Promise<NodeView> {
-    const row = await this.#parts.store.setDraining(name, draining, change)
+    const row = await this.#deps.store.setDraining(name, draining, change)
     if (row === undefined) throw new AtelierError('NODE_NOT_FOUND')
     return this.#view(row)
   }
 
   async #find(name: string): Promise<NodeRow> {
-    const row = (await this.#parts.store.all()).find((each) => each.name === name)
+    const row = (await this.#deps.store.all()).find((each) => each.name === name)
     if (row === undefined) throw new AtelierError('NODE_NOT_FOUND')
     return row
   }
 
   #view(row: NodeRow): NodeView {
-    const member = this.#parts.membership.get(row.name)
-    const sessions = this.#parts.sessionCache.all().filter(({ node, cluster, state }) => {
+    const member = this.#deps.membership.get(row.name)
+    const sessions = this.#deps.sessionCache.all().filter(({ node, cluster, state }) => {
       return node === row.name && cluster === null && !isFinal(state)
     })
     return {
       ...row,
       state: nodeState(row, member),
-      self: row.name === this.#parts.membership.local.name,
+      self: row.name === this.#deps.membership.local.name,
       sessions: sessions.length,
       jobs: this.jobsOf(row.name).length,
       load: member?.meta.load ?? null,
-      roundTripMs: this.#parts.membership.roundTrip(row.name) ?? null,
-      unreachable: cutFrom(row.name, this.#parts.membership.members()),
+      roundTripMs: this.#deps.membership.roundTrip(row.name) ?? null,
+      unreachable: cutFrom(row.name, this.#deps.membership.members()),
     }
   }
 }
@@ -179,13 +179,13 @@ const GATHER_MS = 200
  * listeners share one read, and nothing is read without listeners.
  */
 export class NodeWatch {
-  readonly #parts
+  readonly #deps
   readonly #listeners = new Set<(update: NodesUpdate) => void>()
   #reading: AbortController | undefined
   #last: NodesUpdate | undefined
 
-  constructor(parts: { nodes: { listNodes(): Promise<readonly NodeView[]> }; news: NodeNews }) {
-    this.#parts = parts
+  constructor(deps: { nodes: { listNodes(): Promise<readonly NodeView[]> }; news: NodeNews }) {
+    this.#deps = deps
   }
 
   /** Calls `listener` until the returned function is called. */
@@ -209,8 +209,8 @@ export class NodeWatch {
 
   async #read(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      const change = new Change(this.#parts.news)
-      const update = await this.#parts.nodes.listNodes().then(
+      const change = new Change(this.#deps.news)
+      const update = await this.#deps.nodes.listNodes().then(
         (nodes) => ({ nodes }),
         (problem: unknown) => ({ problem }),
       )

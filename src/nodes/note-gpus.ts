@@ -4,7 +4,7 @@ import type { LauncherClusters } from '../launcher/service/launcher.ts'
 import type { Task } from '../system/task.ts'
 import type { NodeRow, NodeStore } from './cluster-node.ts'
 
-interface NoteGpusParts {
+interface NoteGpusDeps {
   readonly node: string
   /** The Launcher cluster that assigns GPUs; undefined if none does. */
   readonly cluster: string | undefined
@@ -17,15 +17,15 @@ interface NoteGpusParts {
 export class NoteGpus implements Task {
   readonly name = 'note-gpus'
   readonly period = 5000
-  readonly #parts: NoteGpusParts
+  readonly #deps: NoteGpusDeps
 
-  constructor(parts: NoteGpusParts) {
-    this.#parts = parts
+  constructor(deps: NoteGpusDeps) {
+    this.#deps = deps
   }
 
   /** Throws DATABASE_UNAVAILABLE. */
   async activate(): Promise<void> {
-    const { node, cluster, launcher, store, nodes } = this.#parts
+    const { node, cluster, launcher, store, nodes } = this.#deps
     const known = nodes.get(node)?.gpus
     const info = cluster === undefined ? {} : await launcher.clusterInfo(cluster).catch(() => null)
     const report = nextReport(known, info)

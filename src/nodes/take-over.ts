@@ -10,7 +10,7 @@ import type { SessionStore } from '../sessions/session-store.ts'
 import { isFinal } from '../sessions/session.ts'
 import type { KnownNodes } from './known-nodes.ts'
 
-interface TakeOverParts {
+interface TakeOverDeps {
   readonly node: string
   readonly nodes: Pick<KnownNodes, 'get' | 'readAll'>
   readonly membership: Pick<Membership, 'members'>
@@ -30,16 +30,16 @@ interface TakeOverParts {
 export class TakeOver implements Task {
   readonly name = 'take-over'
   readonly period = 2000
-  readonly #parts: TakeOverParts
+  readonly #deps: TakeOverDeps
 
-  constructor(parts: TakeOverParts) {
-    this.#parts = parts
+  constructor(deps: TakeOverDeps) {
+    this.#deps = deps
   }
 
   /** Takes this node's share of them. Throws DATABASE_UNAVAILABLE. */
   async activate(): Promise<void> {
     const { node, nodes, membership, clusters, sessions, jobs, sessionCache, unfinished } =
-      this.#parts
+      this.#deps
     if (this.#left().length === 0) return
     // A node may have returned in the meantime.
     await nodes.readAll()
@@ -55,13 +55,13 @@ export class TakeOver implements Task {
       unfinished.apply(takenJobs)
       if (taken.length + takenJobs.length === 0) continue
       const counts = { sessions: taken.length, jobs: takenJobs.length }
-      this.#parts.log.info({ from, ...counts }, 'took over sessions and jobs on external clusters')
+      this.#deps.log.info({ from, ...counts }, 'took over sessions and jobs on external clusters')
     }
   }
 
   /** Returns the node of each session and job that needs another one. */
   #left(): readonly string[] {
-    const { nodes, clusters, sessionCache, unfinished } = this.#parts
+    const { nodes, clusters, sessionCache, unfinished } = this.#deps
     return [
       ...sessionCache.all().filter(({ cluster, state }) => cluster !== null && !isFinal(state)),
       ...unfinished.all().filter(({ cluster }) => clusters.isShared(cluster)),

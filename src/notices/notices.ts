@@ -14,7 +14,7 @@ const READ_AGAIN_MS = 30_000
  * change.
  */
 export class Notices extends EventEmitter<{ changed: [] }> {
-  readonly #parts
+  readonly #deps
   readonly #now: () => number
   #known: readonly Notice[] = []
   #shown = ''
@@ -23,7 +23,7 @@ export class Notices extends EventEmitter<{ changed: [] }> {
   #again = false
 
   /** `now` is in ms since 1970. `automatic` returns Atelier's own notices, which are not stored. */
-  constructor(parts: {
+  constructor(deps: {
     store: NoticeStore
     log: Log
     now?: () => number
@@ -31,26 +31,26 @@ export class Notices extends EventEmitter<{ changed: [] }> {
   }) {
     super()
     this.setMaxListeners(0)
-    this.#parts = parts
-    this.#now = parts.now ?? (() => Date.now())
+    this.#deps = deps
+    this.#now = deps.now ?? (() => Date.now())
   }
 
   /** Returns the notices that are visible now, highest severity first. */
   shown(): readonly Notice[] {
     const now = this.#now()
     const stored = this.#known.filter((notice) => isShown(notice, now))
-    return inOrder([...stored, ...(this.#parts.automatic?.() ?? [])])
+    return inOrder([...stored, ...(this.#deps.automatic?.() ?? [])])
   }
 
   /** Returns all notices, including past and future ones. */
   async listNotices(): Promise<readonly Notice[]> {
-    return inOrder(await this.#parts.store.all())
+    return inOrder(await this.#deps.store.all())
   }
 
   /** Creates a notice. Throws BAD_REQUEST if it ends before it begins. */
   async createNotice(by: string, notice: NewNotice): Promise<Notice> {
     checkTimes(notice.beginsAt ?? new Date(this.#now()), notice.endsAt)
-    const created = await this.#parts.store.insert(newId(), by, notice)
+    const created = await this.#deps.store.insert(newId(), by, notice)
     await this.#read()
     return created
   }
@@ -60,11 +60,11 @@ export class Notices extends EventEmitter<{ changed: [] }> {
    * like `createNotice`.
    */
   async changeNotice(id: string, changes: Partial<NewNotice>): Promise<Notice> {
-    const before = (await this.#parts.store.all()).find((each) => each.id === id)
+    const before = (await this.#deps.store.all()).find((each) => each.id === id)
     if (before === undefined) throw new AtelierError('NOTICE_NOT_FOUND')
     const { beginsAt = before.beginsAt, endsAt = before.endsAt } = changes
     checkTimes(beginsAt ?? new Date(this.#now()), endsAt)
-    const changed = await this.#parts.store.update(id, changes)
+    const changed = await this.#deps.store.update(id, changes)
     if (changed === undefined) throw new AtelierError('NOTICE_NOT_FOUND')
     await this.#read()
     return changed
@@ -72,7 +72,7 @@ export class Notices extends EventEmitter<{ changed: [] }> {
 
   /** Removes a notice. Throws NOTICE_NOT_FOUND. */
   async removeNotice(id: string): Promise<void> {
-    if (!(await this.#parts.store.remove(id))) throw new AtelierError('NOTICE_NOT_FOUND')
+    if (!(await this.#deps.store.remove(id))) throw new AtelierError('NOTICE_NOT_FOUND')
     await this.#read()
   }
 
@@ -84,7 +84,7 @@ export class Notices extends EventEmitter<{ changed: [] }> {
   /** Reads all notices again. */
   resync(): void {
     this.#read().catch((error: unknown) =>
-      this.#parts.log.warn({ err: error }, 'cannot read the notices'),
+      this.#deps.log.warn({ err: error }, 'cannot read the notices'),
     )
   }
 
@@ -107,7 +107,7 @@ export class Notices extends EventEmitter<{ changed: [] }> {
   async #readNow(): Promise<void> {
     do {
       this.#again = false
-      this.#known = await this.#parts.store.current()
+      this.#known = await this.#deps.store.current()
       this.#readAt = performance.now()
     } while (this.#again)
     this.#tell()

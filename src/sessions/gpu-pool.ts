@@ -26,7 +26,7 @@ export interface GpuSupply {
   readonly mostFree: number
 }
 
-interface GpuPoolParts {
+interface GpuPoolDeps {
   readonly nodes: () => readonly { readonly name: string; readonly gpus?: GpuReport }[]
   /** Returns the names of the nodes that accept work. */
   readonly open: () => readonly string[]
@@ -43,18 +43,18 @@ interface GpuPoolParts {
  * refuses the second submission, which waits.
  */
 export class GpuPool {
-  readonly #parts: GpuPoolParts
+  readonly #deps: GpuPoolDeps
   /** The limits of the users with waiting jobs, as `turns` has last read them. */
   #totals = new Map<string | undefined, number | undefined>()
 
-  constructor(parts: GpuPoolParts) {
-    this.#parts = parts
+  constructor(deps: GpuPoolDeps) {
+    this.#deps = deps
   }
 
   /** Returns the most GPUs that a node has for this cluster. */
   most(cluster: string | null): number {
-    if (!this.#parts.clusters.includes(cluster)) return 0
-    return Math.max(0, ...this.#parts.nodes().map(({ gpus }) => gpus?.devices.length ?? 0))
+    if (!this.#deps.clusters.includes(cluster)) return 0
+    return Math.max(0, ...this.#deps.nodes().map(({ gpus }) => gpus?.devices.length ?? 0))
   }
 
   /** Returns how many GPUs of a node the work needs. It is 0 if no node has so many, so that the plugin refuses it. */
@@ -70,7 +70,7 @@ export class GpuPool {
     const own = claims.find(({ id }) => id === job)?.gpus ?? 0
     const freeAt = (node: string) => (free.get(node) ?? 0) + (targets.get(job) === node ? own : 0)
     return new Map(
-      this.#parts
+      this.#deps
         .nodes()
         .map(({ name, gpus }) => [name, { total: gpus?.devices.length ?? 0, free: freeAt(name) }]),
     )
@@ -78,7 +78,7 @@ export class GpuPool {
 
   supply(): GpuSupply {
     const rooms = this.rooms()
-    const open = this.#parts.open().flatMap((name) => rooms.get(name) ?? [])
+    const open = this.#deps.open().flatMap((name) => rooms.get(name) ?? [])
     return {
       total: open.reduce((sum, { total }) => sum + total, 0),
       free: open.reduce((sum, { free }) => sum + free, 0),
@@ -91,7 +91,7 @@ export class GpuPool {
     const users = new Set(this.#claims().flatMap(({ user, waits }) => (waits ? (user ?? []) : [])))
     // A user whose limits are unknown gets nothing for now, and holds up nobody.
     const totals = [...users].map(
-      async (user) => [user, await this.#parts.totalOf?.(user).catch(() => 0)] as const,
+      async (user) => [user, await this.#deps.totalOf?.(user).catch(() => 0)] as const,
     )
     this.#totals = new Map(await Promise.all(totals))
     return this.#plan(this.#claims()).targets
@@ -111,7 +111,7 @@ export class GpuPool {
     session: GpuWish & { readonly id?: string | undefined },
   ): Promise<void> {
     const wanted = this.wanted(session)
-    const total = wanted === 0 ? undefined : await this.#parts.totalOf?.(user)
+    const total = wanted === 0 ? undefined : await this.#deps.totalOf?.(user)
     if (total === undefined || this.heldBy(user, session.id) + wanted <= total) return
     throw new AtelierError(
       'LIMIT_REACHED',
@@ -120,15 +120,15 @@ export class GpuPool {
   }
 
   #claims(placing: readonly GpuWork[] = []): readonly GpuClaim[] {
-    return [...this.#parts.work(), ...placing]
+    return [...this.#deps.work(), ...placing]
       .map((each) => ({ ...each, gpus: this.wanted(each) }))
       .filter(({ gpus }) => gpus > 0)
   }
 
   #plan(claims: readonly GpuClaim[]): GpuPlan {
-    const usable = new Map(this.#parts.nodes().map(({ name, gpus }) => [name, usableGpus(gpus)]))
+    const usable = new Map(this.#deps.nodes().map(({ name, gpus }) => [name, usableGpus(gpus)]))
     const totalOf = (user: string | undefined) => this.#totals.get(user) ?? Infinity
-    return planGpus({ usable, open: this.#parts.open(), claims, totalOf, now: Date.now() })
+    return planGpus({ usable, open: this.#deps.open(), claims, totalOf, now: Date.now() })
   }
 }
 

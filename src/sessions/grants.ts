@@ -19,10 +19,10 @@ const MIB = 1024 * 1024
 
 /** Provides the configured resource profiles to users. */
 export class Profiles {
-  readonly #parts
+  readonly #deps
 
-  constructor(parts: { configured: () => Config['profiles']; limits: Pick<Limits, 'of'> }) {
-    this.#parts = parts
+  constructor(deps: { configured: () => Config['profiles']; limits: Pick<Limits, 'of'> }) {
+    this.#deps = deps
   }
 
   /**
@@ -30,7 +30,7 @@ export class Profiles {
    * default.
    */
   async list(user: string): Promise<readonly Profile[]> {
-    return offeredProfiles(this.#all(), await this.#parts.limits.of(user))
+    return offeredProfiles(this.#all(), await this.#deps.limits.of(user))
   }
 
   /**
@@ -50,7 +50,7 @@ export class Profiles {
   }
 
   #all(): readonly Profile[] {
-    return Object.entries(this.#parts.configured()).map(([name, table]) => ({
+    return Object.entries(this.#deps.configured()).map(([name, table]) => ({
       name,
       title: table.title ?? name,
       cpus: table.cpus ?? null,
@@ -127,10 +127,10 @@ interface JobGrant extends GrantedResources {
 
 /** Decides from the current limits and resource profiles what a session or job can use. */
 export class Grants {
-  readonly #parts
+  readonly #deps
 
-  constructor(parts: { limits: Pick<Limits, 'of'>; profiles: Pick<Profiles, 'choose' | 'list'> }) {
-    this.#parts = parts
+  constructor(deps: { limits: Pick<Limits, 'of'>; profiles: Pick<Profiles, 'choose' | 'list'> }) {
+    this.#deps = deps
   }
 
   /**
@@ -138,7 +138,7 @@ export class Grants {
    * BAD_REQUEST.
    */
   async grant(user: string, wanted: ResourceWish & { readonly ide: IdeName }): Promise<Grant> {
-    const limits = await this.#parts.limits.of(user)
+    const limits = await this.#deps.limits.of(user)
     if (limits.ides?.includes(wanted.ide) === false) {
       const allowed = limits.ides.join(', ')
       const which =
@@ -155,7 +155,7 @@ export class Grants {
    * PROFILE_UNKNOWN, CLUSTER_UNKNOWN or BAD_REQUEST.
    */
   async grantJob(user: string, wanted: ResourceWish | string | null): Promise<JobGrant> {
-    const limits = await this.#parts.limits.of(user)
+    const limits = await this.#deps.limits.of(user)
     const wish = typeof wanted === 'object' && wanted !== null ? wanted : { profile: wanted }
     const resources = await this.#resources(user, wish, limits)
     return { ...resources, maxUnfinished: maxUnfinishedJobs(limits) }
@@ -166,13 +166,13 @@ export class Grants {
     wish: ResourceWish,
     limits: UserLimits,
   ): Promise<GrantedResources> {
-    const profile = await this.#parts.profiles.choose(user, wish.profile)
+    const profile = await this.#deps.profiles.choose(user, wish.profile)
     const names = [wish.cluster, wish.options, limits.clusters, profile?.cluster, profile?.options]
     if (names.every((each) => each == null)) {
       return { profile: profile?.name ?? null, limits: sessionLimits(profile, limits) }
     }
     const requested = wish.profile === null ? null : profile
-    const offered = await this.#parts.profiles.list(user)
+    const offered = await this.#deps.profiles.list(user)
     const chosen = chooseResources(wish, { limits, profile: requested, offered })
     const { cluster, ...resources } = chosen
     // Otherwise the name in the request stays, which users can search for.

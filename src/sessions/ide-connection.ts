@@ -135,26 +135,26 @@ type Headers = Readonly<Record<string, string>>
 /** Sends requests directly to one IDE, without the proxy. Close it when done. */
 export class IdeProbe {
   readonly #agent: Agent
-  readonly #parts
+  readonly #deps
 
   /** `headersOf` returns additional headers for a path. */
-  constructor(parts: {
+  constructor(deps: {
     place: IdePlace
     headers: Headers
     headersOf?: (path: string) => Headers | undefined
   }) {
     this.#agent = new Agent({
       connections: 1,
-      connect: ideConnector(parts.place, CONNECT_TIMEOUT_MS),
+      connect: ideConnector(deps.place, CONNECT_TIMEOUT_MS),
     })
-    this.#parts = parts
+    this.#deps = deps
   }
 
   /** Sends one GET request. Throws if the IDE does not respond before `signal` is aborted. */
   readonly probe: Probe = async (path, signal) => {
     const answer = await request(`http://localhost${path}`, {
       dispatcher: this.#agent,
-      headers: { ...this.#parts.headers, ...this.#parts.headersOf?.(path) },
+      headers: { ...this.#deps.headers, ...this.#deps.headersOf?.(path) },
       signal,
     })
     let body = ''

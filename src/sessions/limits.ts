@@ -42,7 +42,7 @@ export class Limits {
   readonly #groups = new Map<string, Groups>()
   readonly #reading = new Map<string, Promise<Groups>>()
 
-  constructor(parts: {
+  constructor(deps: {
     configured: () => Pick<Config, 'limits' | 'sessions'>
     /** Also returns the `configured` spellings of the user's groups. Throws if the groups cannot be read. */
     groupsOf: (user: string, configured: readonly string[]) => Promise<readonly string[]>
@@ -51,10 +51,10 @@ export class Limits {
     /** In ms, by a monotonic clock. */
     elapsed?: () => number
   }) {
-    this.#configured = parts.configured
-    this.#groupsOf = parts.groupsOf
-    this.#now = parts.now ?? (() => Date.now())
-    this.#elapsed = parts.elapsed ?? (() => performance.now())
+    this.#configured = deps.configured
+    this.#groupsOf = deps.groupsOf
+    this.#now = deps.now ?? (() => Date.now())
+    this.#elapsed = deps.elapsed ?? (() => performance.now())
   }
 
   /** Returns the user's limits. Throws if they depend on groups that have never been readable. */

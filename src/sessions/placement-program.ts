@@ -23,7 +23,7 @@ export function configuredPlacement(config: Pick<Config, 'placement'>): {
 
 /** Runs the administrator's program that chooses the node for a new session. */
 export class PlacementProgram {
-  readonly #parts
+  readonly #deps
 
   constructor(options: {
     /** Absolute path of the program. */
@@ -31,7 +31,7 @@ export class PlacementProgram {
     /** Timeout in ms. */
     readonly timeout: number
   }) {
-    this.#parts = options
+    this.#deps = options
   }
 
   /**
@@ -40,7 +40,7 @@ export class PlacementProgram {
    */
   async choose(user: string, candidates: readonly Member[]): Promise<string> {
     const environment = placementEnvironment(user, candidates)
-    return readChoice(await runSiteProgram({ ...this.#parts, environment }), candidates)
+    return readChoice(await runSiteProgram({ ...this.#deps, environment }), candidates)
   }
 }
 

@@ -31,7 +31,7 @@ interface PlacementWish extends PlacementRequest {
   readonly onlyOpen?: boolean
 }
 
-interface PlacementParts {
+interface PlacementDeps {
   readonly members: () => readonly Member[]
   /** All sessions that this node knows, which is more current than the members' own figures. */
   readonly sessions: () => readonly PlacedWork[]
@@ -56,11 +56,11 @@ interface PlacementParts {
  * deadline, else those that are demoted.
  */
 export class Placement {
-  readonly #parts: PlacementParts
+  readonly #deps: PlacementDeps
   readonly #placing = new Set<GpuWork>()
 
-  constructor(parts: PlacementParts) {
-    this.#parts = parts
+  constructor(deps: PlacementDeps) {
+    this.#deps = deps
   }
 
   /**
@@ -98,7 +98,7 @@ export class Placement {
     put: (node: string) => Promise<T>,
     { work = {} }: Pick<PlacementWish, 'work'> = {},
   ): Promise<T> {
-    const member = this.#parts.members().find(({ name }) => name === node)
+    const member = this.#deps.members().find(({ name }) => name === node)
     if (member === undefined) throw notOnline(node)
     if (work.cluster == null && this.#isUnhealthy(member)) throw this.#cannotStart(node)
     if (this.#withGpus([member], { work }).length === 0) {
@@ -131,23 +131,23 @@ export class Placement {
   }
 
   async #isThere(node: string): Promise<boolean> {
-    const member = this.#parts.members().find(({ name }) => name === node)
+    const member = this.#deps.members().find(({ name }) => name === node)
     if (member === undefined) return false
     // An unhealthy node never reports that it is ready.
     return (
-      this.#parts.answers === undefined || this.#isUnhealthy(member) || this.#parts.answers(member)
+      this.#deps.answers === undefined || this.#isUnhealthy(member) || this.#deps.answers(member)
     )
   }
 
   async #ask(wish: PlacementWish, refused: ReadonlySet<string>): Promise<string | undefined> {
-    if (this.#parts.program === undefined) return undefined
+    if (this.#deps.program === undefined) return undefined
     const candidates = this.#candidates(wish, refused)
     if (candidates.length === 0) return undefined
     try {
-      return await this.#parts.program.choose(wish.user, candidates)
+      return await this.#deps.program.choose(wish.user, candidates)
     } catch (error) {
-      this.#parts.log.warn(
-        { problem: errorMessage(error), strategy: this.#parts.strategy },
+      this.#deps.log.warn(
+        { problem: errorMessage(error), strategy: this.#deps.strategy },
         'placement.program did not choose a node; using the configured strategy',
       )
       return undefined
@@ -156,8 +156,8 @@ export class Placement {
 
   #byStrategy(wish: PlacementWish, candidates: readonly Member[]): string | undefined {
     const placing = [...this.#placing].map(({ node }) => node)
-    const members = withFresherFigures(candidates, this.#parts.sessions(), placing, Date.now())
-    return place(this.#parts.strategy, members, wish)?.name
+    const members = withFresherFigures(candidates, this.#deps.sessions(), placing, Date.now())
+    return place(this.#deps.strategy, members, wish)?.name
   }
 
   #candidates(wish: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
@@ -182,7 +182,7 @@ export class Placement {
     // Only work that still has its second try can be a trial.
     const isTrial = isLocalSession && !isMove
     const isTrusted = ({ name }: Member) => {
-      const state = this.#parts.standing?.(name).state ?? 'healthy'
+      const state = this.#deps.standing?.(name).state ?? 'healthy'
       return state === 'healthy' || (state === 'on-trial' && isTrial && !this.#isStarting(name))
     }
     const canStart = (member: Member) => !this.#isUnhealthy(member)
@@ -191,23 +191,23 @@ export class Placement {
   }
 
   #isUnhealthy({ name }: Member): boolean {
-    return this.#parts.standing?.(name).state === 'unhealthy'
+    return this.#deps.standing?.(name).state === 'unhealthy'
   }
 
   #isStarting(name: string): boolean {
-    const starting = this.#parts.sessions().filter(({ state }) => state === 'Starting')
+    const starting = this.#deps.sessions().filter(({ state }) => state === 'Starting')
     return [...starting, ...this.#placing].some(({ node }) => node === name)
   }
 
   #open(wish: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
     // Gossip spreads a drain later than the database does.
-    const closing = this.#parts.lastResorts?.(true) ?? []
+    const closing = this.#deps.lastResorts?.(true) ?? []
     return this.#able(refused).filter((each) => takesSessions(each) && !closing.includes(each.name))
   }
 
   /** Returns the nodes with a deadline that accept the work, best first, as if they were not draining. */
   #closing(wish: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
-    const names = wish.onlyOpen ? [] : (this.#parts.lastResorts?.(wish.mayWait === true) ?? [])
+    const names = wish.onlyOpen ? [] : (this.#deps.lastResorts?.(wish.mayWait === true) ?? [])
     const able = this.#able(refused)
     return names
       .flatMap((name) => able.filter((each) => each.name === name && each.state === 'alive'))
@@ -215,14 +215,14 @@ export class Placement {
   }
 
   #able(refused: ReadonlySet<string>): readonly Member[] {
-    return this.#parts.members().filter(({ name }) => !refused.has(name))
+    return this.#deps.members().filter(({ name }) => !refused.has(name))
   }
 
   #withGpus(
     members: readonly Member[],
     { work = {}, mayWait = false, seed }: Partial<PlacementWish>,
   ): readonly Member[] {
-    const { gpus } = this.#parts
+    const { gpus } = this.#deps
     const wanted = gpus?.wanted(work) ?? 0
     if (gpus === undefined || wanted === 0) return members
     return nodesWithGpus(members, gpus.rooms([...this.#placing], seed), { wanted, mayWait })
@@ -231,13 +231,13 @@ export class Placement {
   /** Returns the error if no node is a candidate. */
   #refusal(wish: PlacementWish, refused: ReadonlySet<string>): AtelierError {
     const open = [...this.#open(wish, refused), ...this.#closing(wish, refused)]
-    const wanted = this.#parts.gpus?.wanted(wish.work ?? {}) ?? 0
+    const wanted = this.#deps.gpus?.wanted(wish.work ?? {}) ?? 0
     if (wanted > 0 && open.some((each) => !this.#isUnhealthy(each))) return gpusInUse(wanted)
     return open[0] ? this.#cannotStart(open[0].name) : new AtelierError('NO_NODE')
   }
 
   #cannotStart(node: string): AtelierError {
-    const reason = this.#parts.standing?.(node).reason ?? ''
+    const reason = this.#deps.standing?.(node).reason ?? ''
     const message = `The server ${node} cannot start sessions. ${reason} Please tell an administrator.`
     return new AtelierError('NO_NODE', message)
   }

@@ -14,7 +14,7 @@ import {
   type StartFailure,
 } from './session.ts'
 import { jobFinder, type SessionJobs } from './session-jobs.ts'
-import { SessionOrphans, type SessionOrphansParts } from './take-back/session-orphans.ts'
+import { SessionOrphans, type SessionOrphansDeps } from './take-back/session-orphans.ts'
 import type { SessionChanges, SessionStore } from './session-store.ts'
 import { isSaving, type Save, savingSentence, withReport } from './workspace-saves.ts'
 import type { Task } from '../system/task.ts'
@@ -55,7 +55,7 @@ export function reconcilerOf(cluster: string | null): string {
   return cluster === null ? 'reconcile-sessions' : `reconcile-sessions-${cluster}`
 }
 
-interface ReconcileSessionsParts extends SessionOrphansParts {
+interface ReconcileSessionsDeps extends SessionOrphansDeps {
   readonly store: SessionStore
   readonly jobs: ReconciledJobs
   /** Missing for external clusters, where a start does not depend on its node. */
@@ -74,7 +74,7 @@ interface ReconcileSessionsParts extends SessionOrphansParts {
 export class ReconcileSessions implements Task {
   readonly name: string
   readonly period = 2000
-  readonly #parts: ReconcileSessionsParts
+  readonly #deps: ReconcileSessionsDeps
   readonly #waiting: string
   readonly #busy = new Set<string>()
   /** When the IDE was first probed in its current state, or asked to stop, in running time. */
@@ -82,11 +82,11 @@ export class ReconcileSessions implements Task {
   readonly #saves = new Map<string, Save | undefined>()
   readonly #orphans: SessionOrphans
 
-  constructor(parts: ReconcileSessionsParts) {
-    this.#parts = parts
-    this.name = reconcilerOf(parts.cluster)
-    this.#orphans = new SessionOrphans(parts)
-    this.#waiting = noAnswerSentence(parts.cluster)
+  constructor(deps: ReconcileSessionsDeps) {
+    this.#deps = deps
+    this.name = reconcilerOf(deps.cluster)
+    this.#orphans = new SessionOrphans(deps)
+    this.#waiting = noAnswerSentence(deps.cluster)
   }
 
   /**
@@ -96,13 +96,13 @@ export class ReconcileSessions implements Task {
   async activate(signal: AbortSignal, ids?: ReadonlySet<string>): Promise<void> {
     if (ids === undefined) await this.#orphans.writeBack()
     // Read the rows first, so that the list of jobs cannot miss the job of a session.
-    const sessions = this.#parts.sessionCache.some(ids).filter((each) => this.#parts.isOwn(each))
+    const sessions = this.#deps.sessionCache.some(ids).filter((each) => this.#deps.isOwn(each))
     const probeKeys = new Set(sessions.map(probeKey))
     for (const known of [this.#askedSince, this.#saves]) {
       for (const key of known.keys())
         if (isAbout(key, ids) && !probeKeys.has(key)) known.delete(key)
     }
-    const jobs = await this.#parts.jobs.list(ids).catch(async (error: unknown) => {
+    const jobs = await this.#deps.jobs.list(ids).catch(async (error: unknown) => {
       await this.#sayWaiting(sessions)
       throw error
     })
@@ -113,8 +113,8 @@ export class ReconcileSessions implements Task {
       const job = jobOf(session)
       const now = runningTime()
       const step =
-        this.#parts.jobs.next?.(session, job, now, since, this.#parts.limits()) ??
-        nextStep(session, job, now, since, this.#parts.limits())
+        this.#deps.jobs.next?.(session, job, now, since, this.#deps.limits()) ??
+        nextStep(session, job, now, since, this.#deps.limits())
       if (step.do !== 'nothing') void this.#take(session, step, signal)
     }
     if (ids === undefined) await this.#orphans.check(jobs)
@@ -122,7 +122,7 @@ export class ReconcileSessions implements Task {
 
   /** Takes back the sessions that the database has forgotten. Returns false if one is left. Throws like `activate`. */
   async takeBack(): Promise<boolean> {
-    return (await this.#orphans.writeBack()) && this.#orphans.check(await this.#parts.jobs.list())
+    return (await this.#orphans.writeBack()) && this.#orphans.check(await this.#deps.jobs.list())
   }
 
   async #take(session: Session, step: Step, signal: AbortSignal): Promise<void> {
@@ -136,8 +136,8 @@ export class ReconcileSessions implements Task {
     } finally {
       this.#busy.delete(session.id)
     }
-    const isChanged = (this.#parts.sessionCache.get(session.id)?.version ?? 0) > session.version
-    if (!signal.aborted && (isChanged || goesOn)) this.#parts.again(session.id)
+    const isChanged = (this.#deps.sessionCache.get(session.id)?.version ?? 0) > session.version
+    if (!signal.aborted && (isChanged || goesOn)) this.#deps.again(session.id)
   }
 
   async #do(session: Session, step: Step, signal: AbortSignal): Promise<void> {
@@ -146,7 +146,7 @@ export class ReconcileSessions implements Task {
       const reason = 'It did not start within 12 hours. Start it again if you still need it.'
       await this.#write(session, { state: 'Failed', reason })
     } else if (step.do === 'submit') {
-      const job = await this.#parts.jobs.submit(session)
+      const job = await this.#deps.jobs.submit(session)
       await this.#write(session, { jobId: job.id, ...newClusterJobId(session, job), reason: null })
     } else if (step.do === 'note-id' || (step.do === 'probe' && session.jobId !== step.job.id)) {
       // A simultaneous change of the row, such as a new name, prevented the job's id from being
@@ -160,24 +160,24 @@ export class ReconcileSessions implements Task {
     ) {
       await delay(PROGRESS_MS, undefined, { signal })
     } else if (step.do === 'kill') {
-      await this.#parts.jobs.end(step.job, 'kill', session)
+      await this.#deps.jobs.end(step.job, 'kill', session)
     } else if (step.do === 'stop') {
       if (this.#askedSince.has(probeKey(session))) return
-      await this.#parts.jobs.end(step.job, 'stop', session)
+      await this.#deps.jobs.end(step.job, 'stop', session)
       this.#askedSince.set(probeKey(session), runningTime())
     } else if (step.do === 'recover') {
       await this.#write(session, afterServerFailure(session, new Date(step.job.lastUpdateTime)))
     } else if (step.do === 'set') {
       const logTail = step.withLog
-        ? await this.#parts.jobs.lastLines(session, step.withLog)
+        ? await this.#deps.jobs.lastLines(session, step.withLog)
         : undefined
       // Kill the job before the row is final: the owner can remove a final session at once, and
       // then the job would be unknown.
       if (step.withLog && !isFinalStatus(step.withLog.status)) {
-        await this.#parts.jobs.end(step.withLog, 'kill', session)
+        await this.#deps.jobs.end(step.withLog, 'kill', session)
       }
       const failure = startFailureOf(step)
-      if (failure && (await this.#parts.starts?.retry(session, failure))) return
+      if (failure && (await this.#deps.starts?.retry(session, failure))) return
       await this.#write(session, {
         state: step.state,
         reason: failure ? withFirstTry(session, failure.reason) : step.reason,
@@ -194,7 +194,7 @@ export class ReconcileSessions implements Task {
   async #isSaving(session: Session, signal: AbortSignal): Promise<boolean> {
     if (!savesWorkspace(session) || session.desired !== 'stopped') return false
     const key = probeKey(session)
-    const bytes = await this.#parts.jobs.savedBytes(session, signal)
+    const bytes = await this.#deps.jobs.savedBytes(session, signal)
     const now = runningTime()
     // Another node, or this one before its restart, has asked for the stop. A second request would kill a job on another host.
     if (bytes !== undefined && !this.#askedSince.has(key)) this.#askedSince.set(key, now)
@@ -216,17 +216,17 @@ export class ReconcileSessions implements Task {
     let location: Location | undefined
     while (
       Date.now() < deadline &&
-      this.#parts.sessionCache.get(session.id)?.version === session.version
+      this.#deps.sessionCache.get(session.id)?.version === session.version
     ) {
-      location ??= await this.#parts.jobs.location(job, session)
-      if (location !== undefined && (await this.#parts.jobs.isReady(session, location, signal))) {
-        const isExposed = await (this.#parts.jobs.isExposed?.(session, location, signal) ?? false)
+      location ??= await this.#deps.jobs.location(job, session)
+      if (location !== undefined && (await this.#deps.jobs.isReady(session, location, signal))) {
+        const isExposed = await (this.#deps.jobs.isExposed?.(session, location, signal) ?? false)
         if (isExposed === undefined) return
         if (isExposed) {
           const facts = { session: session.id, app: session.ide, cluster: session.cluster }
-          this.#parts.log.warn(facts, 'other accounts can use an app; run "atelier app check"')
+          this.#deps.log.warn(facts, 'other accounts can use an app; run "atelier app check"')
         }
-        const programs = (await this.#parts.jobs.programs?.(job)) ?? null
+        const programs = (await this.#deps.jobs.programs?.(job)) ?? null
         await this.#write(session, {
           state: 'Active',
           ...(isExposed ? EXPOSED : { reason: null }),
@@ -235,7 +235,7 @@ export class ReconcileSessions implements Task {
           ...newClusterJobId(session, job),
           programs,
         })
-        await this.#parts.starts?.succeeded(session)
+        await this.#deps.starts?.succeeded(session)
         return
       }
       await delay(probeDelay(runningTime() - since), undefined, { signal })
@@ -243,14 +243,14 @@ export class ReconcileSessions implements Task {
   }
 
   async #write(session: Session, changes: SessionChanges): Promise<void> {
-    const changed = await this.#parts.store.update(session.id, session.version, changes)
+    const changed = await this.#deps.store.update(session.id, session.version, changes)
     if (changed === undefined) return
-    this.#parts.sessionCache.apply([changed])
+    this.#deps.sessionCache.apply([changed])
     if (changed.state === session.state) return
     this.#askedSince.delete(probeKey(session))
     const { id, ide, state, reason } = changed
     const after_ms = changed.stateAt.getTime() - session.stateAt.getTime()
-    this.#parts.log.info(
+    this.#deps.log.info(
       { session: id, ide, state, reason, after_ms },
       'the state of a session changed',
     )
@@ -260,7 +260,7 @@ export class ReconcileSessions implements Task {
   // errors of a start are permanent on this node.
   async #failed(session: Session, step: Step, error: AtelierError): Promise<void> {
     if (error.code === 'GPUS_IN_USE') return this.#sayWaiting([session], error.message)
-    this.#parts.log.warn(
+    this.#deps.log.warn(
       { err: error, session: session.id, step: step.do },
       'a step of a session failed',
     )
@@ -273,7 +273,7 @@ export class ReconcileSessions implements Task {
   async #refused(session: Session, { code, message: reason }: AtelierError): Promise<void> {
     // Atelier finds a user's versions in the user's own shell.
     const failure = { reason, reasonCode: null, ranUserCode: code === 'VERSION_UNUSABLE' }
-    if (await this.#parts.starts?.retry(session, failure)) return
+    if (await this.#deps.starts?.retry(session, failure)) return
     await this.#write(session, { state: 'Failed', reason: withFirstTry(session, reason) })
   }
 

@@ -21,7 +21,7 @@ export interface ScriptKind {
 
 /** Runs scripts as jobs of the Launcher, because only the Launcher can run as any account. Returns what the script printed. */
 export function runAsBy(
-  parts: {
+  deps: {
     readonly launcher: Pick<Launcher, 'submit' | 'output' | 'get' | 'control'>
     readonly homeOf: (user: string) => Promise<string>
     /** The Launcher cluster that runs jobs on this server, if it is not the default one. */
@@ -29,7 +29,7 @@ export function runAsBy(
   },
   kind: ScriptKind,
 ): RunAs {
-  const { launcher, homeOf, cluster } = parts
+  const { launcher, homeOf, cluster } = deps
   const { name } = kind
   return async (user, script, environment = {}) => {
     const job = await launcher.submit(

@@ -12,7 +12,7 @@ import { type Limits, requireSsh } from './limits.ts'
 import type { NewGrant } from './session-store.ts'
 import type { GpuPool } from './gpu-pool.ts'
 
-export interface RunGrantParts {
+export interface RunGrantDeps {
   readonly ideOf: (name: IdeName) => Pick<Ide, 'command'>
   readonly versions: Pick<Versions, 'choose'>
   readonly grants: Pick<Grants, 'grant'>
@@ -28,28 +28,28 @@ export interface RunGrantParts {
  * and IDE_MISSING, IDE_INSTALLING or VERSION_UNUSABLE.
  */
 export async function grantRun(
-  parts: RunGrantParts,
+  deps: RunGrantDeps,
   user: string,
   wanted: ResourceWish & WantedVersions & { readonly ide: IdeName; readonly id?: string },
   app: ChosenApp | undefined,
 ): Promise<NewGrant> {
   const { ide, options = null } = wanted
-  const { defaultCluster } = parts
-  if (app !== undefined && isSshOnly(app.table)) requireSsh(await parts.userLimits.of(user))
+  const { defaultCluster } = deps
+  if (app !== undefined && isSshOnly(app.table)) requireSsh(await deps.userLimits.of(user))
   const wish = app === undefined ? wanted : inClusterOf(app, wanted, defaultCluster)
-  const granted = await parts.grants.grant(user, { ...wish, ide })
+  const granted = await deps.grants.grant(user, { ...wish, ide })
   if (app === undefined)
-    await parts.ideOf(ide).command({ sessionId: '', prefix: '', home: '/', secret: '' })
-  await parts.versions.choose(user, ide, wanted).catch((error: unknown) => {
+    await deps.ideOf(ide).command({ sessionId: '', prefix: '', home: '/', secret: '' })
+  await deps.versions.choose(user, ide, wanted).catch((error: unknown) => {
     // The session then waits for the helper, and the reconciler checks the versions.
     if (!(error instanceof HelperUnavailable)) throw error
   })
-  const cluster = await parts.externalClusters.forSession(granted.cluster ?? wish.cluster ?? null)
+  const cluster = await deps.externalClusters.forSession(granted.cluster ?? wish.cluster ?? null)
   const grant = { options, ...granted, user, cluster }
   const whole =
     app === undefined
       ? grant
-      : { ...withNeedsOf(app, grant, defaultCluster, await parts.userLimits.of(user)), app }
-  await parts.gpus?.requireTotal(user, { ...whole, id: wanted.id })
+      : { ...withNeedsOf(app, grant, defaultCluster, await deps.userLimits.of(user)), app }
+  await deps.gpus?.requireTotal(user, { ...whole, id: wanted.id })
   return whole
 }

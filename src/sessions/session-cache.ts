@@ -184,7 +184,7 @@ async function removeMissing(
   }
 }
 
-interface SessionCacheSyncParts {
+interface SessionCacheSyncDeps {
   readonly store: Pick<SessionStore, 'all' | 'some' | 'removals'>
   readonly sessionCache: SessionCache
   readonly log: Log
@@ -192,23 +192,23 @@ interface SessionCacheSyncParts {
 
 /** Keeps the session cache equal to the sessions table. */
 export class SessionCacheSync extends HintedReader {
-  readonly #parts: SessionCacheSyncParts
+  readonly #deps: SessionCacheSyncDeps
 
-  constructor(parts: SessionCacheSyncParts) {
-    super({ log: parts.log, what: 'sessions' })
-    this.#parts = parts
+  constructor(deps: SessionCacheSyncDeps) {
+    super({ log: deps.log, what: 'sessions' })
+    this.#deps = deps
   }
 
   /** Reads the whole table now. Throws DATABASE_UNAVAILABLE. */
   async readAll(): Promise<void> {
-    const { store, sessionCache } = this.#parts
+    const { store, sessionCache } = this.#deps
     // Take this list before the read: a session that is inserted during the read is missing from
     // its result but not removed.
     const before = sessionCache.all().map(({ id }) => id)
     const since = performance.now()
     const rows = await store.all()
     sessionCache.apply(rows, since)
-    await removeMissing(before, rows, since, this.#parts)
+    await removeMissing(before, rows, since, this.#deps)
   }
 
   /** Reads this session now. Throws DATABASE_UNAVAILABLE. */
@@ -217,7 +217,7 @@ export class SessionCacheSync extends HintedReader {
   }
 
   protected async readSome(ids: readonly string[]): Promise<void> {
-    await readSome(ids, this.#parts)
+    await readSome(ids, this.#deps)
   }
 }
 

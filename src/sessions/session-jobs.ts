@@ -85,7 +85,7 @@ export function jobFinder(
   return ({ id, epoch, user }) => found.get(`${id}.${epoch}.${user}`)
 }
 
-interface SessionJobsParts {
+interface SessionJobsDeps {
   readonly launcher: Launcher
   readonly ideOf: (name: IdeName, cluster?: string | null) => Ide
   readonly secretOf: (session: Session) => string
@@ -106,20 +106,20 @@ interface SessionJobsParts {
 
 /** Manages the jobs of sessions: a session is a Launcher job that listens. */
 export class SessionJobs {
-  readonly #parts: SessionJobsParts
+  readonly #deps: SessionJobsDeps
   /** The tag of all session jobs of this cluster of nodes. */
   readonly tag: string
 
-  constructor(parts: SessionJobsParts) {
-    this.#parts = parts
-    this.tag = `atelier-session:${parts.cluster}`
+  constructor(deps: SessionJobsDeps) {
+    this.#deps = deps
+    this.tag = `atelier-session:${deps.cluster}`
   }
 
   /** Lists the jobs of all sessions that this Launcher knows, or of some of them, without the details of their submissions. */
   async list(ids?: ReadonlySet<string>): Promise<readonly SessionJob[]> {
     const queries = ids === undefined ? [[]] : [...ids].map((id) => [`session:${id}`])
     const lists = queries.map((tags) =>
-      this.#parts.launcher.list([this.tag, ...tags], STATE_FIELDS, this.#parts.nodeCluster),
+      this.#deps.launcher.list([this.tag, ...tags], STATE_FIELDS, this.#deps.nodeCluster),
     )
     return sessionJobs((await Promise.all(lists)).flat())
   }
@@ -127,7 +127,7 @@ export class SessionJobs {
   /** Submits the session's job, only once per epoch even if called repeatedly. */
   async submit(session: Session): Promise<Job> {
     const { spec, key } = await this.submission(session)
-    return this.#parts.launcher.submit(withScriptInEnvironment(spec), key)
+    return this.#deps.launcher.submit(withScriptInEnvironment(spec), key)
   }
 
   /**
@@ -136,25 +136,25 @@ export class SessionJobs {
    */
   async submission(
     session: Session,
-    program = this.#parts.access.program,
+    program = this.#deps.access.program,
   ): Promise<{ readonly spec: JobSpec; readonly key: string }> {
-    const publicUrl = this.#parts.access.publicUrl()
-    const home = await this.#parts.homeOf(session.user)
-    const { script, environment } = await this.#parts.ideOf(session.ide, session.cluster).command({
+    const publicUrl = this.#deps.access.publicUrl()
+    const home = await this.#deps.homeOf(session.user)
+    const { script, environment } = await this.#deps.ideOf(session.ide, session.cluster).command({
       sessionId: session.id,
       prefix: `/s/${session.id}`,
       home,
       folder: session.folder,
-      secret: this.#parts.secretOf(session),
+      secret: this.#deps.secretOf(session),
       program,
       offersSsh: true,
       app: session.app,
       publicUrl,
-      versions: await this.#parts.versions.choose(session.user, session.ide, session),
+      versions: await this.#deps.versions.choose(session.user, session.ide, session),
     })
-    await this.#parts.runtimes.noteUse()
-    const given = await this.#parts.variablesOf?.(session)
-    const cluster = session.cluster ?? this.#parts.nodeCluster
+    await this.#deps.runtimes.noteUse()
+    const given = await this.#deps.variablesOf?.(session)
+    const cluster = session.cluster ?? this.#deps.nodeCluster
     const spec = {
       user: session.user,
       ...(cluster !== undefined && { cluster }),
@@ -164,9 +164,9 @@ export class SessionJobs {
       environment: {
         ...given,
         ...environment,
-        ATELIER_ADDRESS: this.#parts.access.address(),
+        ATELIER_ADDRESS: this.#deps.access.address(),
         ...(publicUrl !== undefined && { ATELIER_PUBLIC_URL: publicUrl }),
-        ATELIER_TOKEN: this.#parts.access.tokenOf(session),
+        ATELIER_TOKEN: this.#deps.access.tokenOf(session),
       },
       workingDirectory: home,
       tags: [this.tag, `session:${session.id}`, `epoch:${session.epoch}`],
@@ -178,19 +178,19 @@ export class SessionJobs {
       spec,
       image === undefined ? session.options : { ...session.options, image },
     )
-    return { spec: await this.#parts.copies.attach(chosen, key, copyOfSession(session)), key }
+    return { spec: await this.#deps.copies.attach(chosen, key, copyOfSession(session)), key }
   }
 
   /** Returns the copy of its session's row that a job carries; undefined if it has no valid one. */
   async copyOf({ job, session: id, epoch }: SessionJob): Promise<SessionCopy | undefined> {
     // Lists may omit the metadata.
-    const whole = await this.#parts.launcher.get(job.id)
-    return whole && this.#parts.copies.read(whole, runKey({ id, epoch }))
+    const whole = await this.#deps.launcher.get(job.id)
+    return whole && this.#deps.copies.read(whole, runKey({ id, epoch }))
   }
 
   /** Ends the job, whether it waits or runs. */
   async end(job: Job, ending: Ending): Promise<void> {
-    await endJob(this.#parts.launcher, job, ending)
+    await endJob(this.#deps.launcher, job, ending)
   }
 
   /**
@@ -198,7 +198,7 @@ export class SessionJobs {
    * it.
    */
   async location(job: Job): Promise<Location> {
-    const { socket } = await this.#parts.launcher.network(job.id)
+    const { socket } = await this.#deps.launcher.network(job.id)
     if (socket === null) throw new AtelierError('IDE_UNREACHABLE')
     return { kind: 'socket', path: socket }
   }
@@ -269,7 +269,7 @@ export class SessionJobs {
     const timer = setTimeout(() => left.abort(), PROGRAMS_MS)
     let log = ''
     try {
-      for await (const { output } of this.#parts.launcher.output(job.id, left.signal)) {
+      for await (const { output } of this.#deps.launcher.output(job.id, left.signal)) {
         log += output
         if (log.includes(SESSION_MARK))
           return parseUsedPrograms(log.slice(0, log.lastIndexOf('\n') + 1), SESSION_MARK)
@@ -286,8 +286,8 @@ export class SessionJobs {
 
   /** Returns the last lines of the IDE's output; empty if they are not available. */
   async lastLines(session: Session, job: Job): Promise<string> {
-    const output = await this.#parts.launcher.tail(job.id, TAIL_BYTES).catch(() => '')
-    return logTail(output, this.#parts.secretOf(session), this.#parts.access.tokenOf(session))
+    const output = await this.#deps.launcher.tail(job.id, TAIL_BYTES).catch(() => '')
+    return logTail(output, this.#deps.secretOf(session), this.#deps.access.tokenOf(session))
   }
 
   async #ask<T>(
@@ -296,15 +296,15 @@ export class SessionJobs {
     signal: AbortSignal,
     question: (ide: Ide, ...asked: Parameters<Ide['ready']>) => Promise<T>,
   ): Promise<T | undefined> {
-    const ide = this.#parts.ideOf(session.ide)
+    const ide = this.#deps.ideOf(session.ide)
     const prefix = `/s/${session.id}`
     const probe = new IdeProbe({
-      place: idePlace(session, location, this.#parts.agentKeyOf),
-      headers: ide.headers(this.#parts.secretOf(session)),
+      place: idePlace(session, location, this.#deps.agentKeyOf),
+      headers: ide.headers(this.#deps.secretOf(session)),
       headersOf: (path) =>
         ide.requestHeaders?.({ prefix, url: `http://localhost${prefix}${path}` }),
     })
-    const ask = session.state === 'Starting' ? this.#parts.runtimes.delivering(probe) : probe.probe
+    const ask = session.state === 'Starting' ? this.#deps.runtimes.delivering(probe) : probe.probe
     try {
       return await withinTime(PROBE_TIMEOUT_MS, signal, (limit) =>
         question(ide, ask, prefix, limit),

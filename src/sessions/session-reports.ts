@@ -32,7 +32,7 @@ export const sessionReport = z.object({
  */
 export type SessionReport = Readonly<z.infer<typeof sessionReport>>
 
-interface SessionReportsParts {
+interface SessionReportsDeps {
   /** The name of this node. */
   readonly node: string
   readonly usage: Usage
@@ -46,20 +46,20 @@ interface SessionReportsParts {
  * most 20 s old from the nodes that hold the others. Its event names the nodes with new reports.
  */
 export class SessionReports extends EventEmitter<{ measured: [nodes: ReadonlySet<string>] }> {
-  readonly #parts: SessionReportsParts
+  readonly #deps: SessionReportsDeps
   readonly #remote = new Map<string, { readonly report: SessionReport; readonly at: number }>()
   /** The nodes that have reported since the last event. */
   #gathered = new Set<string>()
 
-  constructor(parts: SessionReportsParts) {
+  constructor(deps: SessionReportsDeps) {
     super()
-    this.#parts = parts
+    this.#deps = deps
     this.setMaxListeners(0)
-    this.#parts.usage.on('measured', () => void this.emit('measured', new Set([parts.node])))
+    this.#deps.usage.on('measured', () => void this.emit('measured', new Set([deps.node])))
   }
 
   of(session: Session): SessionReport {
-    if (session.node === this.#parts.node) return this.#own(session)
+    if (session.node === this.#deps.node) return this.#own(session)
     const { id, lastUsedAt } = session
     const remote = this.#remote.get(id)
     if (remote !== undefined && performance.now() - remote.at < STALE_MS) return remote.report
@@ -72,15 +72,15 @@ export class SessionReports extends EventEmitter<{ measured: [nodes: ReadonlySet
    * ended.
    */
   own(): readonly SessionReport[] {
-    return this.#parts.sessionCache
+    return this.#deps.sessionCache
       .all()
-      .filter(({ node, state }) => node === this.#parts.node && !isFinal(state))
+      .filter(({ node, state }) => node === this.#deps.node && !isFinal(state))
       .map((session) => this.#own(session))
   }
 
   /** Accepts a report from the node `from`, if that node holds the session. */
   take(from: string, report: SessionReport): void {
-    if (this.#parts.sessionCache.get(report.id)?.node !== from) return
+    if (this.#deps.sessionCache.get(report.id)?.node !== from) return
     this.#remote.set(report.id, { report, at: performance.now() })
     // Reports about many sessions arrive separately; emit one event for all of them.
     const isFirst = this.#gathered.size === 0
@@ -98,13 +98,13 @@ export class SessionReports extends EventEmitter<{ measured: [nodes: ReadonlySet
   }
 
   #own(session: Session): SessionReport {
-    const usage = isFinal(session.state) ? undefined : this.#parts.usage.of(session)
-    const ahead = isOpen(session) ? this.#parts.watch.outlook(session) : undefined
+    const usage = isFinal(session.state) ? undefined : this.#deps.usage.of(session)
+    const ahead = isOpen(session) ? this.#deps.watch.outlook(session) : undefined
     return {
       id: session.id,
       cpuPercent: usage?.cpuPercent ?? null,
       memoryBytes: usage?.residentBytes ?? null,
-      lastUsedAt: this.#parts.activity.lastUsed(session).getTime(),
+      lastUsedAt: this.#deps.activity.lastUsed(session).getTime(),
       stopsAt: ahead?.stopsAt ?? null,
       stopsFor: ahead?.stopsFor ?? null,
     }

@@ -10,18 +10,18 @@ export const ATTEMPTS = 30
 
 /** Changes rows of the sessions table, starting from the cache, which may be one version behind. */
 export class SessionRows {
-  readonly #parts
+  readonly #deps
 
-  constructor(parts: {
+  constructor(deps: {
     store: Pick<SessionStore, 'some' | 'removals' | 'update'>
     sessionCache: SessionCache
   }) {
-    this.#parts = parts
+    this.#deps = deps
   }
 
   /** Updates the cache with a written row, if there is one. */
   known(row: Session | undefined): Session | undefined {
-    if (row !== undefined) this.#parts.sessionCache.apply([row])
+    if (row !== undefined) this.#deps.sessionCache.apply([row])
     return row
   }
 
@@ -30,7 +30,7 @@ export class SessionRows {
    * DATABASE_UNAVAILABLE.
    */
   async readAgain(id: string): Promise<void> {
-    await readSome([id], { store: this.#parts.store, sessionCache: this.#parts.sessionCache })
+    await readSome([id], { store: this.#deps.store, sessionCache: this.#deps.sessionCache })
   }
 
   /**
@@ -48,11 +48,11 @@ export class SessionRows {
       const wanted = changes(session)
       const changed =
         wanted &&
-        this.known(await this.#parts.store.update(session.id, session.version, wanted, origin))
+        this.known(await this.#deps.store.update(session.id, session.version, wanted, origin))
       if (changed !== undefined) return changed
       await this.readAgain(session.id)
       // Only the table can confirm that nothing needs to change, because the cache may have missed a restart.
-      const isConfirmed = wanted === undefined && !this.#parts.sessionCache.isForgotten(session.id)
+      const isConfirmed = wanted === undefined && !this.#deps.sessionCache.isForgotten(session.id)
       if (isConfirmed && changes(get()) === undefined) return get()
       await delay(Math.random() * 10 * attempt)
     }
@@ -65,7 +65,7 @@ export class SessionRows {
  * an error.
  */
 export class OnceStarted {
-  readonly #parts
+  readonly #deps
   /**
    * Starts without a key that returned an error but may still have a row: a stalled database can
    * execute a statement after its timeout. A start with a key is never withdrawn, because another
@@ -73,11 +73,11 @@ export class OnceStarted {
    */
   readonly #refused = new Set<string>()
 
-  constructor(parts: {
+  constructor(deps: {
     store: Pick<SessionStore, 'insert' | 'insertOnce' | 'startedWith'>
     sessionCache: SessionCache
   }) {
-    this.#parts = parts
+    this.#deps = deps
   }
 
   /**
@@ -89,9 +89,9 @@ export class OnceStarted {
     most: number | null,
     once: Idempotency | undefined,
   ): Promise<Session | undefined> {
-    if (once !== undefined) return this.#parts.store.insertOnce(session, once, most)
+    if (once !== undefined) return this.#deps.store.insertOnce(session, once, most)
     try {
-      return await this.#parts.store.insert(session, most)
+      return await this.#deps.store.insert(session, most)
     } catch (error) {
       // These errors guarantee that nothing was written, and the session may start with this id on
       // another node.
@@ -107,11 +107,11 @@ export class OnceStarted {
    */
   async replay(user: string, once: Idempotency | undefined): Promise<Session | undefined> {
     if (once === undefined) return undefined
-    const earlier = await this.#parts.store.startedWith(user, once.key)
+    const earlier = await this.#deps.store.startedWith(user, once.key)
     if (earlier === undefined) return undefined
     if (earlier.fingerprint !== once.fingerprint) throw new AtelierError('IDEMPOTENCY_KEY_REUSED')
-    this.#parts.sessionCache.apply([earlier.session])
-    return this.#parts.sessionCache.get(earlier.session.id) ?? earlier.session
+    this.#deps.sessionCache.apply([earlier.session])
+    return this.#deps.sessionCache.get(earlier.session.id) ?? earlier.session
   }
 
   /** True if the start returned an error and the session has not been used since. */

@@ -6,7 +6,7 @@ import { withShared } from './web-apps/app-sharing.ts'
 import { type AppTables, chooseApp, chooseAppAgain } from '../ides/apps/chosen-app.ts'
 import type { FieldValues } from '../ides/apps/field-values.ts'
 import type { WantedVersions } from '../ides/environments/versions.ts'
-import { grantRun, type RunGrantParts } from './run-grant.ts'
+import { grantRun, type RunGrantDeps } from './run-grant.ts'
 import type { SessionCache } from './session-cache.ts'
 import { stoppedBy, type Stopper, stoppedWhileLost } from './lost-sentences.ts'
 import { stopToResume, willResume } from './maintenance-stops.ts'
@@ -28,7 +28,7 @@ interface StartedSession {
   readonly replayed: boolean
 }
 
-interface SessionsParts extends RunGrantParts {
+interface SessionsDeps extends RunGrantDeps {
   readonly store: SessionStore
   readonly sessionCache: SessionCache
   readonly apps: () => AppTables
@@ -45,24 +45,24 @@ interface SessionsParts extends RunGrantParts {
  * carries it out.
  */
 export class Sessions {
-  readonly #parts: SessionsParts
+  readonly #deps: SessionsDeps
   readonly #rows: SessionRows
   readonly #once: OnceStarted
 
-  constructor(parts: SessionsParts) {
-    this.#parts = parts
-    this.#rows = new SessionRows(parts)
-    this.#once = new OnceStarted(parts)
+  constructor(deps: SessionsDeps) {
+    this.#deps = deps
+    this.#rows = new SessionRows(deps)
+    this.#once = new OnceStarted(deps)
   }
 
   /** Returns the user's sessions, oldest first. */
   listSessions(user: string): readonly Session[] {
-    return inOrder(this.#parts.sessionCache.ofUser(user))
+    return inOrder(this.#deps.sessionCache.ofUser(user))
   }
 
   /** Returns the sessions of all users, oldest first. */
   allSessions(): readonly Session[] {
-    return inOrder(this.#parts.sessionCache.all())
+    return inOrder(this.#deps.sessionCache.all())
   }
 
   /**
@@ -70,7 +70,7 @@ export class Sessions {
    * sessions.
    */
   getSession(user: string, id: string): Session {
-    const session = this.#parts.sessionCache.get(id)
+    const session = this.#deps.sessionCache.get(id)
     if (session?.user !== user) throw new AtelierError('SESSION_NOT_FOUND')
     return session
   }
@@ -89,10 +89,10 @@ export class Sessions {
    * memory, because another node may have started it a moment ago.
    */
   async lookUp(id: string): Promise<Session | undefined> {
-    const known = this.#parts.sessionCache.get(id)
-    if (known !== undefined || this.#parts.sessionCache.isRemoved(id)) return known
+    const known = this.#deps.sessionCache.get(id)
+    if (known !== undefined || this.#deps.sessionCache.isRemoved(id)) return known
     await this.#rows.readAgain(id).catch(() => undefined)
-    return this.#parts.sessionCache.get(id)
+    return this.#deps.sessionCache.get(id)
   }
 
   /**
@@ -123,23 +123,23 @@ export class Sessions {
   ): Promise<StartedSession> {
     const replayed = await this.#once.replay(user, once)
     if (replayed !== undefined) {
-      this.#parts.reconcile(replayed.id)
+      this.#deps.reconcile(replayed.id)
       return { session: replayed, replayed: true }
     }
     const id = newId()
     const { node: named = null, fields = {}, address = '', ...rest } = wanted
-    const app = chooseApp(this.#parts.apps(), wanted.ide, fields, address)
-    const { most, ...granted } = await grantRun(this.#parts, user, wanted, app)
+    const app = chooseApp(this.#deps.apps(), wanted.ide, fields, address)
+    const { most, ...granted } = await grantRun(this.#deps, user, wanted, app)
     const insert = async (node: string) => {
       const session = { id, ...rest, ...granted, node, evenIfDrained: named !== null }
       return this.#rows.known(await this.#once.insert(session, most, once))
     }
     const inserted = await (named === null
-      ? this.#parts.placement.place({ user, seed: id, work: granted }, insert)
-      : this.#parts.placement.placeOn(named, insert, { work: granted }))
+      ? this.#deps.placement.place({ user, seed: id, work: granted }, insert)
+      : this.#deps.placement.placeOn(named, insert, { work: granted }))
     // Another request with the same key was faster.
     if (inserted === undefined) return this.startSession(user, wanted, once)
-    this.#parts.reconcile(id)
+    this.#deps.reconcile(id)
     return { session: inserted, replayed: false }
   }
 
@@ -151,9 +151,9 @@ export class Sessions {
     if (!this.#once.isUnwanted(session)) return
     if (!isFinal(session.state)) {
       await this.stopSession(session.user, session.id, { force: true })
-    } else if (await this.#parts.store.remove(session.id, session.version)) {
+    } else if (await this.#deps.store.remove(session.id, session.version)) {
       this.#once.forget(session.id)
-      this.#parts.sessionCache.remove(session.id)
+      this.#deps.sessionCache.remove(session.id)
     }
   }
 
@@ -210,7 +210,7 @@ export class Sessions {
 
   /** Returns the latest time until which a session can be kept. */
   keepUntilAtMost(): Date {
-    return new Date(Date.now() + this.#parts.keepAtMost())
+    return new Date(Date.now() + this.#deps.keepAtMost())
   }
 
   /**
@@ -227,9 +227,9 @@ export class Sessions {
     let session = await this.findSession(user, id)
     requireThat(session, precondition)
     for (let attempt = 0; isFinal(session.state) && attempt < ATTEMPTS; attempt++) {
-      if (await this.#parts.store.remove(id, session.version)) {
-        this.#parts.sessionCache.remove(id)
-        void this.#parts.removeState?.(session)
+      if (await this.#deps.store.remove(id, session.version)) {
+        this.#deps.sessionCache.remove(id)
+        void this.#deps.removeState?.(session)
         return undefined
       }
       await this.#rows.readAgain(id)
@@ -251,7 +251,7 @@ export class Sessions {
         by === 'owner' ? { stopReason: null } : { stopReason: stoppedBy(by, how), stopCode: by }
       return { desired: wanted, state: 'Stopping', reason: null, ...why }
     })
-    this.#parts.reconcile(id)
+    this.#deps.reconcile(id)
     return stopped
   }
 
@@ -286,21 +286,19 @@ export class Sessions {
       if (!canRestart(session)) throw new AtelierError('SESSION_NOT_LOST')
       // A lost session still counts towards the limits, with what it was granted.
       const isLost = session.state === 'Lost'
-      const app = isLost
-        ? undefined
-        : session.app && chooseAppAgain(this.#parts.apps(), session.app)
-      const grant = isLost ? undefined : await grantRun(this.#parts, user, session, app)
+      const app = isLost ? undefined : session.app && chooseAppAgain(this.#deps.apps(), session.app)
+      const grant = isLost ? undefined : await grantRun(this.#deps, user, session, app)
       const wish = {
         user,
         seed: id,
         work: grant ?? session,
         ...(isLost && { last: session.node }),
       }
-      const restarted = await this.#parts.placement.place(wish, async (node) =>
-        this.#rows.known(await this.#parts.store.restart(id, session.version, node, grant, origin)),
+      const restarted = await this.#deps.placement.place(wish, async (node) =>
+        this.#rows.known(await this.#deps.store.restart(id, session.version, node, grant, origin)),
       )
       if (restarted !== undefined) {
-        this.#parts.reconcile(id)
+        this.#deps.reconcile(id)
         return restarted
       }
       await this.#rows.readAgain(id)

@@ -7,7 +7,7 @@ import type { Session } from './session.ts'
 
 const UNSAVED = 'The output of a notebook cannot be saved. Free space in your home directory.'
 
-interface ReportUnsavedOutputParts {
+interface ReportUnsavedOutputDeps {
   readonly node: string
   readonly sessionCache: SessionCache
   readonly activity: Activity
@@ -19,17 +19,17 @@ interface ReportUnsavedOutputParts {
 export class ReportUnsavedOutput implements Task {
   readonly name = 'report-unsaved-output'
   readonly period = 15_000
-  readonly #parts: ReportUnsavedOutputParts
+  readonly #deps: ReportUnsavedOutputDeps
   /** The epochs in which sessions keep no output. Jupyter would log each further question. */
   readonly #withoutOutput = new Map<string, number>()
 
-  constructor(parts: ReportUnsavedOutputParts) {
-    this.#parts = parts
+  constructor(deps: ReportUnsavedOutputDeps) {
+    this.#deps = deps
   }
 
   /** Asks the ready sessions of this node, one after the other. */
   async activate(signal: AbortSignal): Promise<void> {
-    const { node, sessionCache } = this.#parts
+    const { node, sessionCache } = this.#deps
     for (const id of this.#withoutOutput.keys()) {
       if (sessionCache.get(id) === undefined) this.#withoutOutput.delete(id)
     }
@@ -42,7 +42,7 @@ export class ReportUnsavedOutput implements Task {
   }
 
   async #check(session: Session, signal: AbortSignal): Promise<void> {
-    const { activity, jobs, store, sessionCache } = this.#parts
+    const { activity, jobs, store, sessionCache } = this.#deps
     const isReported = session.reasonCode === 'unsaved-output'
     // The IDE's own page warns a user who is there.
     if (!isReported && Date.now() - activity.lastUsed(session).getTime() < this.period) return

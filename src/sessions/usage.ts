@@ -152,7 +152,7 @@ export interface MeasuredUse {
   readonly gpuPercent?: number
 }
 
-interface NoteUsageParts {
+interface NoteUsageDeps {
   readonly node: string
   readonly sessionCache: Pick<SessionCache, 'some'>
   readonly usage: Pick<Usage, 'of'>
@@ -170,21 +170,21 @@ interface NoteUsageParts {
 export class NoteUsage implements Task {
   readonly name = 'note-usage'
   readonly period = 15_000
-  readonly #parts: NoteUsageParts
+  readonly #deps: NoteUsageDeps
   readonly #now: () => number
 
-  constructor(parts: NoteUsageParts) {
-    this.#parts = parts
-    this.#now = parts.now ?? (() => Date.now())
+  constructor(deps: NoteUsageDeps) {
+    this.#deps = deps
+    this.#now = deps.now ?? (() => Date.now())
   }
 
   /** Writes all measurements once, or those of the sessions with these `ids`. Values without a new measurement stay unchanged. */
   async activate(_signal?: AbortSignal, ids?: ReadonlySet<string>): Promise<void> {
-    const sessions = this.#parts.sessionCache
+    const sessions = this.#deps.sessionCache
       .some(ids)
-      .filter((session) => session.node === this.#parts.node && this.#isWanted(session))
-    const jobs = ids === undefined ? await this.#parts.jobs() : []
-    await this.#parts.unfinished.note([
+      .filter((session) => session.node === this.#deps.node && this.#isWanted(session))
+    const jobs = ids === undefined ? await this.#deps.jobs() : []
+    await this.#deps.unfinished.note([
       ...sessions.flatMap((session) => this.#measured('session', session)),
       ...jobs.flatMap((job) => this.#measured('job', job)),
     ])
@@ -195,7 +195,7 @@ export class NoteUsage implements Task {
   }
 
   #measured(kind: MeasuredUse['kind'], work: MeasuredJob): readonly MeasuredUse[] {
-    const use = this.#parts.usage.of(work)
+    const use = this.#deps.usage.of(work)
     if (use === undefined) return []
     const { cpuPercent, cpuSeconds, residentBytes: memoryBytes, gpuPercent } = use
     const gpus = gpuPercent == null ? {} : { gpuPercent }

@@ -6,17 +6,17 @@ const RETRY_MS = 500
 
 /** Keeps the built-in Postgres running. After a crash it restarts it, and Postgres recovers from its own log. */
 export class PostgresKeeper {
-  readonly #parts
+  readonly #deps
   readonly #stopping = new AbortController()
   #keeping: Promise<void> | undefined
 
-  constructor(parts: { postgres: EmbeddedPostgres; log: Log }) {
-    this.#parts = parts
+  constructor(deps: { postgres: EmbeddedPostgres; log: Log }) {
+    this.#deps = deps
   }
 
   /** Starts Postgres and returns its URL, which contains the password and never changes. Throws if Postgres cannot start. */
   async start(): Promise<string> {
-    const running = await this.#parts.postgres.start(this.#stopping.signal)
+    const running = await this.#deps.postgres.start(this.#stopping.signal)
     this.#keeping = this.#keep(running)
     return running.url
   }
@@ -24,7 +24,7 @@ export class PostgresKeeper {
   /** Shuts Postgres down cleanly. */
   async stop(): Promise<void> {
     this.#stopping.abort()
-    await this.#parts.postgres.stop()
+    await this.#deps.postgres.stop()
     await this.#keeping
   }
 
@@ -34,10 +34,10 @@ export class PostgresKeeper {
     while (!signal.aborted) {
       await running?.exited
       if (signal.aborted) return
-      this.#parts.log.warn({}, 'the built-in Postgres exited; restarting it')
-      running = await this.#parts.postgres.start(signal).catch((error: unknown) => {
+      this.#deps.log.warn({}, 'the built-in Postgres exited; restarting it')
+      running = await this.#deps.postgres.start(signal).catch((error: unknown) => {
         if (!signal.aborted)
-          this.#parts.log.error({ err: error }, 'the built-in Postgres cannot start')
+          this.#deps.log.error({ err: error }, 'the built-in Postgres cannot start')
         return undefined
       })
       if (running === undefined) await delay(RETRY_MS, undefined, { signal }).catch(() => undefined)

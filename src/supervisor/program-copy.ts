@@ -22,14 +22,14 @@ const PACKAGES = ['koffi', '@koromix']
  * Copies the program and its packages to the data directory, where every account can read them, and returns the copy's
  * entry file. It reuses a copy of the same build, removes others, and creates the copy atomically.
  */
-export async function copyProgram(parts: {
+export async function copyProgram(deps: {
   /** The program's entry file, `dist/src/main.js` of its root. */
   readonly script: string
   readonly data: string
   /** Called before copying starts. */
   readonly onCopy: () => void
 }): Promise<string> {
-  const { script, data, onCopy } = parts
+  const { script, data, onCopy } = deps
   const root = join(dirname(script), '..', '..')
   const copies = join(data, 'program')
   const target = join(copies, await buildOf(root))

@@ -88,13 +88,13 @@ export async function startCluster(context: StartContext, count: number): Promis
 async function runNodes(
   ports: readonly number[],
   config: () => Config,
-  parts: {
+  deps: {
     readonly context: StartContext
     readonly stops: Stops
     readonly identity: NodeIdentity | undefined
   },
 ): Promise<void> {
-  const { context, stops, identity } = parts
+  const { context, stops, identity } = deps
   const stopNodes: Stops = []
   const stopLaunchers: Stops = []
   for (const together of [stopLaunchers, stopNodes]) {

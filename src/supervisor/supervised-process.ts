@@ -14,7 +14,7 @@ const STEADY_MS = 10_000
 const LOG_LIMIT_BYTES = 20 * 1024 * 1024
 const STDERR = 2
 
-interface SupervisedProcessParts {
+interface SupervisedProcessDeps {
   readonly name: string
   readonly script: string
   readonly args: readonly string[]
@@ -35,21 +35,21 @@ interface SupervisedProcessParts {
  */
 export class SupervisedProcess {
   readonly name: string
-  readonly #parts: SupervisedProcessParts
+  readonly #deps: SupervisedProcessDeps
   readonly #onMessage: (message: unknown, handle: unknown) => void
   readonly #onStart: (child: ChildProcess) => void
   readonly #stopping = new AbortController()
   #child: ChildProcess | undefined
   #running: Promise<void> | undefined
 
-  constructor(parts: SupervisedProcessParts) {
-    this.#parts = parts
-    this.name = parts.name
+  constructor(deps: SupervisedProcessDeps) {
+    this.#deps = deps
+    this.name = deps.name
     this.#onMessage = (message, handle) => {
-      if (isDeepStrictEqual(message, RELOAD_MESSAGE)) parts.onReload()
-      else parts.onMessage?.(message, handle)
+      if (isDeepStrictEqual(message, RELOAD_MESSAGE)) deps.onReload()
+      else deps.onMessage?.(message, handle)
     }
-    this.#onStart = parts.onStart ?? (() => undefined)
+    this.#onStart = deps.onStart ?? (() => undefined)
   }
 
   /** The id of the current or last process; undefined before the first start. */
@@ -84,7 +84,7 @@ export class SupervisedProcess {
       const how = await this.#runOnce()
       if (signal.aborted) return
       if (Date.now() - start > STEADY_MS) backoff = FIRST_BACKOFF_MS
-      this.#parts.log.warn(
+      this.#deps.log.warn(
         { child: this.name, reason: how, again_in_ms: backoff },
         'a process exited; restarting it',
       )
@@ -94,11 +94,11 @@ export class SupervisedProcess {
   }
 
   async #runOnce(): Promise<string> {
-    const output = this.#parts.logFile === undefined ? STDERR : openLog(this.#parts.logFile)
+    const output = this.#deps.logFile === undefined ? STDERR : openLog(this.#deps.logFile)
     // Detached, so that Ctrl-C in the terminal reaches only the supervisor, which then stops everything in order.
-    const child = fork(this.#parts.script, this.#parts.args, {
+    const child = fork(this.#deps.script, this.#deps.args, {
       detached: true,
-      env: this.#parts.environment(),
+      env: this.#deps.environment(),
       execArgv: [],
       stdio: ['ignore', output, output, 'ipc'],
     })

@@ -8,15 +8,15 @@ const RETRY_MS = 1000
  * connection causes a full read. If the database does not respond, it retries every second.
  */
 export abstract class HintedReader {
-  readonly #parts
+  readonly #deps
   readonly #hinted = new Set<string>()
   readonly #stopping = new AbortController()
   #everything = false
   #reading: Promise<void> | undefined
 
   /** `what` names the rows in the log. */
-  constructor(parts: { readonly log: Log; readonly what: string }) {
-    this.#parts = parts
+  constructor(deps: { readonly log: Log; readonly what: string }) {
+    this.#deps = deps
   }
 
   /** Reads all rows now, and those with the ids in `hinted`. Throws DATABASE_UNAVAILABLE. */
@@ -64,9 +64,9 @@ export abstract class HintedReader {
         for (const id of ids) this.#hinted.add(id)
         this.#everything = true
         if (!failed) {
-          this.#parts.log.warn(
+          this.#deps.log.warn(
             { err: error },
-            `cannot read the ${this.#parts.what} from the database; retrying`,
+            `cannot read the ${this.#deps.what} from the database; retrying`,
           )
         }
         failed = true

@@ -68,21 +68,21 @@ function openLock(file: string, flags: number): Promise<FileHandle> {
 
 /** A lock that one process holds until it releases it or dies. */
 export class ProcessLock {
-  readonly #parts
+  readonly #deps
   #held: HeldLock | undefined
 
   /** `refusal` returns the error message if the process `holder` has the lock. */
   constructor(options: { readonly file: string; readonly refusal: (holder: string) => string }) {
-    this.#parts = options
+    this.#deps = options
   }
 
   /** Acquires the lock. Waits up to 3 s for another holder to exit, then throws an Error with the refusal. */
   async acquire(): Promise<void> {
     if (this.#held) return
     const deadline = Date.now() + PATIENCE_MS
-    while (!(this.#held = await tryLock(this.#parts.file))) {
+    while (!(this.#held = await tryLock(this.#deps.file))) {
       if (Date.now() > deadline) {
-        throw new Error(this.#parts.refusal(await this.#holder()))
+        throw new Error(this.#deps.refusal(await this.#holder()))
       }
       await delay(RETRY_MS)
     }
@@ -97,7 +97,7 @@ export class ProcessLock {
   }
 
   async #holder(): Promise<string> {
-    const handle = await openLock(this.#parts.file, constants.O_RDONLY)
+    const handle = await openLock(this.#deps.file, constants.O_RDONLY)
     try {
       return (await handle.readFile('utf8')).trim()
     } finally {

@@ -1,7 +1,7 @@
 import { AtelierError } from '../errors.ts'
 import type { TeamReport } from '../launcher/service/team-folders.ts'
 import { grantOf, type Member } from './team.ts'
-import type { TeamParts } from './team-parts.ts'
+import type { TeamDeps } from './team-parts.ts'
 
 /** Proxies usually end a request after a minute. */
 const PREVIEW_MS = 45_000
@@ -15,7 +15,7 @@ export interface AdoptionPlan {
 
 /** Examines the folder of a group, and changes nothing. Without `withFiles`, it finds only the members. Throws TEAM_FOLDER. */
 export async function planAdoption(
-  { order, identify }: Pick<TeamParts, 'order' | 'identify'>,
+  { order, identify }: Pick<TeamDeps, 'order' | 'identify'>,
   { name, owner, withFiles }: { name: string; owner: Member; withFiles: boolean },
 ): Promise<AdoptionPlan> {
   const signal = AbortSignal.timeout(PREVIEW_MS)

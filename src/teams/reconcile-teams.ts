@@ -5,23 +5,23 @@ import { emptyReport } from '../launcher/service/team-folders.ts'
 import type { Log } from '../log.ts'
 import type { Task } from '../system/task.ts'
 import { orderOf, stateOf, type Team, type TeamRole, wishOf } from './team.ts'
-import type { TeamParts } from './team-parts.ts'
+import type { TeamDeps } from './team-parts.ts'
 import { orderNow } from './teams.ts'
 
-type ReconcileParts = TeamParts & { readonly audit: Audit; readonly log: Log }
+type ReconcileDeps = TeamDeps & { readonly audit: Audit; readonly log: Log }
 
 /** Suspends members whose accounts are gone, and makes each folder match its team. Any node can continue an order. */
 export class ReconcileTeams implements Task {
   readonly name = 'reconcile-teams'
   readonly period = 30_000
-  readonly #parts: ReconcileParts
+  readonly #deps: ReconcileDeps
 
-  constructor(parts: ReconcileParts) {
-    this.#parts = parts
+  constructor(deps: ReconcileDeps) {
+    this.#deps = deps
   }
 
   async activate(signal: AbortSignal, names?: ReadonlySet<string>): Promise<void> {
-    const { store, live } = this.#parts
+    const { store, live } = this.#deps
     if (live.config.teams.directory === undefined) return
     if (names === undefined) await this.#checkMembers(await store.list())
     for (const team of await store.list()) {
@@ -33,7 +33,7 @@ export class ReconcileTeams implements Task {
 
   /** Applies a team in the background, because a large folder takes minutes. Returns false if a node is already at it. */
   async #start(name: string, signal: AbortSignal): Promise<boolean> {
-    const { store, log } = this.#parts
+    const { store, log } = this.#deps
     if (!(await store.claim(name))) return false
     this.#apply(name, signal).catch((error: unknown) => {
       if (!signal.aborted) log.warn({ err: error, team: name }, 'cannot change a team folder')
@@ -43,10 +43,10 @@ export class ReconcileTeams implements Task {
 
   /** Repairs the teams whose top folder has changed without Atelier, for example by a restore of old ACLs. */
   async #checkFolders(signal: AbortSignal): Promise<void> {
-    const { store, audit, log } = this.#parts
+    const { store, audit, log } = this.#deps
     const ready = (await store.list()).filter((team) => stateOf(team) === 'ready')
     if (ready.length === 0) return
-    const found = await orderNow(this.#parts, { operation: 'inspect', name: 'all' }).catch(
+    const found = await orderNow(this.#deps, { operation: 'inspect', name: 'all' }).catch(
       (error: unknown) => void log.warn({ err: error }, 'cannot check the team folders'),
     )
     if (found === undefined) return
@@ -65,7 +65,7 @@ export class ReconcileTeams implements Task {
   }
 
   async #checkMembers(teams: readonly Team[]): Promise<void> {
-    const { store, identify, audit } = this.#parts
+    const { store, identify, audit } = this.#deps
     const names = new Set(teams.flatMap(({ members }) => members.map(({ name }) => name)))
     const ids = new Map<string, number | undefined>()
     for (const name of names) {
@@ -88,7 +88,7 @@ export class ReconcileTeams implements Task {
 
   /** Stops if the team changes, so that a removal does not wait for an earlier order. */
   async #apply(name: string, signal: AbortSignal): Promise<void> {
-    const { store, order, reconcile } = this.#parts
+    const { store, order, reconcile } = this.#deps
     const [team] = await store.list(name)
     if (team === undefined) return
     const hasChanged = async () => (await store.list(name)).some((t) => wishOf(t) !== wishOf(team))

@@ -3,7 +3,7 @@ import type { TeamOrder, TeamReport } from '../launcher/service/team-folders.ts'
 import type { Member, TeamStore } from './team.ts'
 
 /** Dependencies of `Teams` and its task. */
-export interface TeamParts {
+export interface TeamDeps {
   readonly store: TeamStore
   readonly live: { readonly config: Pick<Config, 'teams' | 'launcher'> }
   readonly order: (order: TeamOrder, signal: AbortSignal) => AsyncIterable<TeamReport>

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { AtelierError } from '../errors.ts'
 import type { TeamOrder, TeamReport } from '../launcher/service/team-folders.ts'
 import { type AdoptionPlan, planAdoption } from './adoption.ts'
-import type { TeamParts } from './team-parts.ts'
+import type { TeamDeps } from './team-parts.ts'
 import { type Member, ownersOf, roleIn, stateOf, type Team, type TeamRole } from './team.ts'
 
 /** The ACLs of a folder must fit into one block of ext4. */
@@ -23,16 +23,16 @@ export interface TeamUser {
 
 /** Creates teams and changes their members. Users who are no members get TEAM_NOT_FOUND. */
 export class Teams {
-  readonly #parts: TeamParts
+  readonly #deps: TeamDeps
 
-  constructor(parts: TeamParts) {
-    this.#parts = parts
+  constructor(deps: TeamDeps) {
+    this.#deps = deps
   }
 
   /** Returns the user's teams, or all teams, with the user's role. */
   async list(user: TeamUser, isAll: boolean) {
-    const { store, groupsOf } = this.#parts
-    const { config } = this.#parts.live
+    const { store, groupsOf } = this.#deps
+    const { config } = this.#deps.live
     const { directory = null, creators } = config.teams
     if (directory === null) return { directory, mayCreate: false, teams: [] }
     const groups = await groupsOf(user.name)
@@ -47,7 +47,7 @@ export class Teams {
 
   /** Creates a team with its folder. For an administrator, the folder may exist with files. */
   async create(user: TeamUser, name: string): Promise<void> {
-    const { store } = this.#parts
+    const { store } = this.#deps
     const { directory, mayCreate, teams } = await this.list(user, false)
     if (directory === null) refuse(NO_TEAMS)
     if (!mayCreate) refuse('You may not create team folders. Ask your administrator.')
@@ -56,7 +56,7 @@ export class Teams {
     const owner = await this.#member(user.name, 'owner')
     if ((await store.list(name)).length > 0) throw new AtelierError('TEAM_EXISTS')
     const operation = user.isAdministrator ? 'adopt' : 'create'
-    await orderNow(this.#parts, { operation, name, requester: requesterOf(owner) })
+    await orderNow(this.#deps, { operation, name, requester: requesterOf(owner) })
     if (!(await store.insert(name, [owner], user.isAdministrator)))
       throw new AtelierError('TEAM_EXISTS')
   }
@@ -69,15 +69,14 @@ export class Teams {
   /** Creates a team for the existing folder of a group, and returns its members. The caller must be an administrator. */
   async adopt(name: string, owner: string): Promise<readonly Member[]> {
     const { members } = await this.#planAdoption(name, owner, false)
-    await orderNow(this.#parts, { operation: 'adopt', name, isAdopting: true })
-    if (!(await this.#parts.store.insert(name, members, true)))
-      throw new AtelierError('TEAM_EXISTS')
+    await orderNow(this.#deps, { operation: 'adopt', name, isAdopting: true })
+    if (!(await this.#deps.store.insert(name, members, true))) throw new AtelierError('TEAM_EXISTS')
     return members
   }
 
   /** Returns a warning for each team that has no owner without this user. */
   async warningsWithout(user: string): Promise<readonly string[]> {
-    const orphans = (await this.#parts.store.list()).filter(
+    const orphans = (await this.#deps.store.list()).filter(
       (team) =>
         team.members.some(({ name, role }) => name === user && role === 'owner') &&
         ownersOf(team).every(({ name }) => name === user),
@@ -90,7 +89,7 @@ export class Teams {
 
   /** Adds a member or changes a role, and returns the member's name. Without a role, it removes the member. */
   async setMember(user: TeamUser, name: string, who: string, role: TeamRole | null) {
-    const { store } = this.#parts
+    const { store } = this.#deps
     const isLeaving = role === null && who === user.name
     const team = await this.#allowed(user, name, isLeaving ? 'reader' : 'owner')
     const member = role === null ? undefined : await this.#member(who, role)
@@ -114,41 +113,41 @@ export class Teams {
   async repair(user: TeamUser, name: string, mayCopy: boolean): Promise<void> {
     await this.#allowed(user, name, mayCopy ? 'owner' : 'editor')
     // The uid also marks the repair as unfinished. Root stands for an administrator without an account.
-    const asker = (await this.#parts.identify(user.name))?.id ?? 0
-    await this.#parts.store.requestRepair(name, asker, mayCopy)
+    const asker = (await this.#deps.identify(user.name))?.id ?? 0
+    await this.#deps.store.requestRepair(name, asker, mayCopy)
   }
 
   /** Removes a team whose folder is empty. Its name stays reserved for this user. */
   async remove(user: TeamUser, name: string): Promise<void> {
     await this.#allowed(user, name, 'owner')
-    const requester = requesterOf(await this.#parts.identify(user.name))
-    await orderNow(this.#parts, { operation: 'remove', name, requester })
-    await this.#parts.store.remove(name)
+    const requester = requesterOf(await this.#deps.identify(user.name))
+    await orderNow(this.#deps, { operation: 'remove', name, requester })
+    await this.#deps.store.remove(name)
   }
 
   /** Returns a team when its folder has followed the last change, or after ten seconds. */
   async settled(user: TeamUser, name: string) {
-    this.#parts.reconcile(name)
+    this.#deps.reconcile(name)
     let found = await this.#find(user, name)
     const deadline = performance.now() + SETTLE_MS
     while (stateOf(found.team) === 'changing' && performance.now() < deadline) {
       await delay(POLL_INTERVAL_MS)
-      found = { ...found, team: (await this.#parts.store.list(name))[0] ?? found.team }
+      found = { ...found, team: (await this.#deps.store.list(name))[0] ?? found.team }
     }
     return found
   }
 
   async #planAdoption(name: string, owner: string, withFiles: boolean): Promise<AdoptionPlan> {
-    const { store, live } = this.#parts
+    const { store, live } = this.#deps
     if (live.config.teams.directory === undefined) refuse(NO_TEAMS)
     if ((await store.list(name)).length > 0) throw new AtelierError('TEAM_EXISTS')
-    return planAdoption(this.#parts, { name, owner: await this.#member(owner, 'owner'), withFiles })
+    return planAdoption(this.#deps, { name, owner: await this.#member(owner, 'owner'), withFiles })
   }
 
   async #find(user: TeamUser, name: string) {
-    const [team] = await this.#parts.store.list(name)
+    const [team] = await this.#deps.store.list(name)
     if (team === undefined) throw new AtelierError('TEAM_NOT_FOUND')
-    return { team, role: roleIn(team, user.name, await this.#parts.groupsOf(user.name)) }
+    return { team, role: roleIn(team, user.name, await this.#deps.groupsOf(user.name)) }
   }
 
   async #allowed(user: TeamUser, name: string, least: TeamRole): Promise<Team> {
@@ -164,11 +163,8 @@ export class Teams {
     const isGroup = who.startsWith('@')
     if (isGroup && role === 'owner')
       throw new AtelierError('BAD_REQUEST', 'A group can be an editor or a reader, but no owner.')
-    const found = await this.#parts.identify(who)
-    if (
-      found !== undefined &&
-      (isGroup || found.id >= this.#parts.live.config.launcher.minimum_uid)
-    )
+    const found = await this.#deps.identify(who)
+    if (found !== undefined && (isGroup || found.id >= this.#deps.live.config.launcher.minimum_uid))
       return { ...found, role, isAbsent: false }
     const message = `This server has no ${isGroup ? 'group' : 'user'} ${who}. Write a user as ada, and a group as @lab.`
     throw new AtelierError('BAD_REQUEST', message)
@@ -177,11 +173,11 @@ export class Teams {
 
 /** Waits for an order that takes no time. Throws TEAM_FOLDER with its problem. */
 export async function orderNow(
-  parts: Pick<TeamParts, 'order'>,
+  deps: Pick<TeamDeps, 'order'>,
   order: TeamOrder,
 ): Promise<TeamReport> {
   let last: TeamReport | undefined
-  for await (const report of parts.order(order, AbortSignal.timeout(30_000))) last = report
+  for await (const report of deps.order(order, AbortSignal.timeout(30_000))) last = report
   if (last?.isDone === true && last.problem === null) return last
   throw new AtelierError(
     'TEAM_FOLDER',

@@ -38,7 +38,7 @@ import type { NodeFiles } from './files.ts'
 import { clustersOfType } from '../config/launcher-clusters.ts'
 import { serverBoot } from '../system/linux/server-boot.ts'
 
-interface JoinParts {
+interface JoinDeps {
   readonly config: Config
   readonly files: NodeFiles
   readonly version: string
@@ -104,22 +104,22 @@ export interface OpenedNode extends NodeProcess {
  * Registers this node in the cluster of the database. Throws JoinError, or another Error with a
  * message for administrators, if the node does not match the cluster, and DATABASE_UNAVAILABLE.
  */
-export async function joinCluster(parts: JoinParts): Promise<JoinedNode> {
-  const { config, files, version, store, log } = parts
+export async function joinCluster(deps: JoinDeps): Promise<JoinedNode> {
+  const { config, files, version, store, log } = deps
   const { node: name, installation } = files
   const enabled = config.cluster.enabled
-  const cluster = await checkedCluster(parts)
+  const cluster = await checkedCluster(deps)
   const nodes = new KnownNodes({ store })
   await nodes.readAll()
-  const url = enabled ? await findOwnUrl(parts, nodes) : plainUrl(config)
+  const url = enabled ? await findOwnUrl(deps, nodes) : plainUrl(config)
   const bootId = nanoid()
   const place = enabled ? await gossipPlaceOf(config, url) : undefined
   const isReplaceable = clustersOfType(config, 'local').length === 0
   let currentUrl = url
   const lease = new NodeLease({
     store,
-    listening: parts.listening,
-    rejoin: () => rejoin(parts, cluster),
+    listening: deps.listening,
+    rejoin: () => rejoin(deps, cluster),
     log,
     node: {
       name,
@@ -146,7 +146,7 @@ export async function joinCluster(parts: JoinParts): Promise<JoinedNode> {
           url: () => currentUrl,
           meta,
           transport: new UdpTransport({ ip: place.bind, port: config.gossip.port }),
-          tcp: gossipFallback(parts.peerClient),
+          tcp: gossipFallback(deps.peerClient),
           advertise: { ip: place.advertise },
           keys: files.gossipKeys ?? [gossipKey(files.clusterKey.derive('gossip'))],
           label: cluster.id,
@@ -157,7 +157,7 @@ export async function joinCluster(parts: JoinParts): Promise<JoinedNode> {
   await lease.take()
   try {
     // Check again, because two nodes that join at the same time may have missed each other.
-    checkOthers(ownFacts(parts), await store.all())
+    checkOthers(ownFacts(deps), await store.all())
   } catch (error) {
     await lease.release()
     throw error
@@ -198,9 +198,9 @@ function newsOf(membership: Membership, nodes: KnownNodes): EventEmitter<{ chang
   return news
 }
 
-async function checkedCluster(parts: JoinParts): Promise<ClusterRow> {
-  const { store } = parts
-  const own = ownFacts(parts)
+async function checkedCluster(deps: JoinDeps): Promise<ClusterRow> {
+  const { store } = deps
+  const own = ownFacts(deps)
   const askedAt = Date.now()
   const cluster = await store.cluster(own)
   checkCluster(own, cluster, { askedAt, answeredAt: Date.now() })
@@ -209,9 +209,9 @@ async function checkedCluster(parts: JoinParts): Promise<ClusterRow> {
 }
 
 /** Creates the schema and the row of the cluster again, if the database has lost them while this node runs. */
-async function rejoin(parts: JoinParts, { id }: ClusterRow): Promise<void> {
-  await parts.migrate()
-  const cluster = await parts.store.cluster({ ...ownFacts(parts), id })
+async function rejoin(deps: JoinDeps, { id }: ClusterRow): Promise<void> {
+  await deps.migrate()
+  const cluster = await deps.store.cluster({ ...ownFacts(deps), id })
   // The id is part of every gossip message.
   if (cluster.id === id) return
   throw new JoinError(
@@ -219,7 +219,7 @@ async function rejoin(parts: JoinParts, { id }: ClusterRow): Promise<void> {
   )
 }
 
-function ownFacts({ config, files }: JoinParts): OwnFacts {
+function ownFacts({ config, files }: JoinDeps): OwnFacts {
   const { clusterKey: keyFile } = dataPaths(config)
   return {
     name: files.node,
@@ -231,8 +231,8 @@ function ownFacts({ config, files }: JoinParts): OwnFacts {
   }
 }
 
-async function findOwnUrl(parts: JoinParts, nodes: KnownNodes): Promise<string> {
-  const { config, log } = parts
+async function findOwnUrl(deps: JoinDeps, nodes: KnownNodes): Promise<string> {
+  const { config, log } = deps
   const host = hostname()
   const { url, why } = ownUrl({
     configured: config.node.url,
@@ -241,10 +241,10 @@ async function findOwnUrl(parts: JoinParts, nodes: KnownNodes): Promise<string> 
     scheme: schemeOf(config),
     hostname: host,
     interfaces: interfaceAddresses(),
-    resolved: [await addressesOf(host), ...(await parts.resolvedByPeers(nodes))],
-    toDatabase: await parts.toDatabase(),
+    resolved: [await addressesOf(host), ...(await deps.resolvedByPeers(nodes))],
+    toDatabase: await deps.toDatabase(),
   })
-  if (config.peer.port === undefined) checkOwnUrl(url, parts.files.certificate)
+  if (config.peer.port === undefined) checkOwnUrl(url, deps.files.certificate)
   log.info({ url, why }, 'determined the URL for other nodes')
   return url
 }

@@ -10,7 +10,7 @@ import {
   type DataPlane,
   measureAnswers,
   NodeRequestGuard,
-  type RequestGuardParts,
+  type RequestGuardDeps,
 } from '../gateway/request-guard.ts'
 import type { InheritedSocket } from '../gateway/inherited-socket.ts'
 import type { Log } from '../log.ts'
@@ -36,21 +36,21 @@ export class NodeServers {
   readonly certificate: LiveCertificate | undefined
   readonly #live: LiveConfig
   readonly #log: Log
-  readonly #clients: RequestGuardParts['clients']
+  readonly #clients: RequestGuardDeps['clients']
   readonly #limits: ConnectionLimits
   readonly #bodies: StalledBodies
   readonly #redirect: Server | undefined
   readonly #peer: { readonly server: Server; readonly port: number } | undefined
   #port: number | undefined
 
-  constructor(parts: {
+  constructor(deps: {
     readonly live: LiveConfig
     readonly log: Log
     readonly files: Pick<NodeFiles, 'certificate' | 'peerTls'>
-    readonly clients: RequestGuardParts['clients']
+    readonly clients: RequestGuardDeps['clients']
   }) {
-    const { live, log, clients } = parts
-    const { certificate: pair, peerTls } = parts.files
+    const { live, log, clients } = deps
+    const { certificate: pair, peerTls } = deps.files
     const { config } = live
     const { request_timeout_seconds: seconds, redirect_port: redirectPort } = config.server
     const { certificate_file, key_file } = config.server

@@ -64,7 +64,7 @@ export async function checkScenes(
  */
 export async function checkPage(
   t: Test,
-  parts: {
+  deps: {
     readonly screenshot: TestBrowser['screenshot']
     readonly page: Page
     readonly name: string
@@ -72,7 +72,7 @@ export async function checkPage(
     readonly complete: () => Promise<unknown>
   },
 ): Promise<void> {
-  const { screenshot, page, name, looks = 'thorough', complete } = parts
+  const { screenshot, page, name, looks = 'thorough', complete } = deps
   for (const { size, colorScheme, rules } of LOOKS[looks]) {
     await page.setViewportSize(size)
     await page.emulateMedia({ colorScheme })

@@ -14,7 +14,7 @@ const LOOK_MS = 1000
 /** How long a calm waits for the nodes to finish what they have begun, in ms in which they could run. */
 const SETTLE_MS = 60_000
 
-export interface CalmParts {
+export interface CalmDeps {
   readonly site: Site
   readonly recorder: Recorder
   readonly administrator: Client
@@ -30,8 +30,8 @@ export async function untilUp({ servers }: Site): Promise<void> {
  * Records the beginning of a calm, and what the nodes say until they agree and have settled. `lastChanges` resolves when
  * the users' last requests have ended.
  */
-export async function observeCalm(parts: CalmParts, lastChanges: Promise<unknown>): Promise<void> {
-  const { site, recorder } = parts
+export async function observeCalm(deps: CalmDeps, lastChanges: Promise<unknown>): Promise<void> {
+  const { site, recorder } = deps
   await untilUp(site)
   const began = recorder.now()
   recorder.add('calm', {}, began)
@@ -39,7 +39,7 @@ export async function observeCalm(parts: CalmParts, lastChanges: Promise<unknown
   void lastChanges.then(() => (isQuiet = true))
   await untilOrLate(recorder, async () => {
     const wasQuiet = isQuiet
-    const view = await viewOf(parts)
+    const view = await viewOf(deps)
     site.witness.look()
     recorder.add('view', view)
     const problems = [...disagreements(view), ...unsettled(view, idesOf(recorder.history))]
@@ -61,16 +61,16 @@ export async function untilOrLate(
   }
 }
 
-async function viewOf(parts: CalmParts): Promise<View> {
-  const began = parts.recorder.now()
-  const views = parts.site.servers.map(async (server) => {
-    const view = await nodeViewOf(parts, server).catch((error: Error) => error.message)
+async function viewOf(deps: CalmDeps): Promise<View> {
+  const began = deps.recorder.now()
+  const views = deps.site.servers.map(async (server) => {
+    const view = await nodeViewOf(deps, server).catch((error: Error) => error.message)
     return [server.name, view] as const
   })
   return { began, by: Object.fromEntries(await Promise.all(views)) }
 }
 
-async function nodeViewOf({ administrator, users }: CalmParts, server: Server): Promise<NodeView> {
+async function nodeViewOf({ administrator, users }: CalmDeps, server: Server): Promise<NodeView> {
   const address = `http://${server.place}`
   const list = async <T>(path: string) => {
     const answer = await administrator.ask<{ items: T[] }>('GET', `/api/v1${path}`, { address })

@@ -17,14 +17,14 @@ import type { Client } from './users/client.ts'
 /** How long a failover leaves the nodes without a primary, in ms. */
 const WITHOUT_PRIMARY_MS = 2000
 
-interface FaultParts {
+interface FaultDeps {
   readonly site: Site
   readonly recorder: Recorder
   readonly administrator: Client
 }
 
 /** A fault while it happens. */
-interface Scene extends FaultParts {
+interface Scene extends FaultDeps {
   readonly id: number
   readonly fault: Fault
   /** The target. Throws for faults of the database and of homes. */
@@ -125,13 +125,13 @@ const FAULTS: Readonly<Record<FaultKind, (scene: Scene) => Promise<void>>> = {
 
 /** Causes the faults of storms and records them. */
 export class Faults {
-  readonly #parts: FaultParts
+  readonly #deps: FaultDeps
   /** The last fault of each resource. The next one waits for it, because it would undo it. */
   readonly #last = new Map<string, Promise<void>>()
   #count = 0
 
-  constructor(parts: FaultParts) {
-    this.#parts = parts
+  constructor(deps: FaultDeps) {
+    this.#deps = deps
   }
 
   /** Resolves when all faults of the storm have ended. */
@@ -142,7 +142,7 @@ export class Faults {
         const resource = fault.target === 'database' ? 'database' : `${fault.kind} ${fault.target}`
         const turn = Promise.resolve(this.#last.get(resource)).then(() => this.#cause(fault))
         // A new standby is no part of the fault, so the calm does not wait for it.
-        const rebuild = () => this.#parts.site.database.rebuildStandby()
+        const rebuild = () => this.#deps.site.database.rebuildStandby()
         this.#last.set(resource, fault.kind === 'failover' ? turn.then(rebuild) : turn)
         await turn
       }),
@@ -150,11 +150,11 @@ export class Faults {
   }
 
   async #cause(fault: Fault): Promise<void> {
-    const { site, recorder } = this.#parts
+    const { site, recorder } = this.#deps
     const id = ++this.#count
     recorder.add('fault-began', { id, fault })
     await FAULTS[fault.kind]({
-      ...this.#parts,
+      ...this.#deps,
       id,
       fault,
       lasting: () => delay(fault.lasts),

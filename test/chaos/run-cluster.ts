@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { LAST_RELEASE } from '../fixtures/releases/releases.ts'
-import { type CalmParts, observeCalm, untilOrLate, untilUp } from './calm.ts'
+import { type CalmDeps, observeCalm, untilOrLate, untilUp } from './calm.ts'
 import { DEFECTS, plantDefect } from './defects.ts'
 import { Faults } from './faults.ts'
 import type { Recorder } from './history.ts'
@@ -57,14 +57,14 @@ export async function runCluster(run: Run, program: string, recorder: Recorder):
 }
 
 /** Lets the users work through a storm, and observes the calm after it. */
-async function weather(parts: CalmParts, faults: Faults, storm: Storm): Promise<void> {
-  const { users, administrator, site } = parts
+async function weather(deps: CalmDeps, faults: Faults, storm: Storm): Promise<void> {
+  const { users, administrator, site } = deps
   const working = new AbortController()
   const work = Promise.all(users.map((user) => user.work(working.signal)))
   await delay(WARM_UP_MS)
   await faults.cause(storm)
   working.abort()
-  await observeCalm(parts, work)
+  await observeCalm(deps, work)
   await Promise.all(users.map(({ jobs }) => jobs.readJobs('open')))
   // A fault may have prevented the end of a drain.
   for (const { name } of site.servers) {
@@ -77,7 +77,7 @@ async function weather(parts: CalmParts, faults: Faults, storm: Storm): Promise<
 }
 
 /** Removes all sessions, reads the end of all jobs, and records what is left over. */
-async function windDown({ site, recorder, users }: CalmParts): Promise<void> {
+async function windDown({ site, recorder, users }: CalmDeps): Promise<void> {
   recorder.say('removing all sessions and waiting for the jobs')
   await Promise.all(
     users.map(async ({ sessions, jobs }) => {

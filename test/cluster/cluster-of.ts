@@ -4,7 +4,7 @@ import {
   type MemberMeta,
   type MemberState,
   SwimMembership,
-  type SwimMembershipParts,
+  type SwimMembershipDeps,
   type TcpFallback,
 } from '../../cluster/index.ts'
 import { FakeNetwork } from './fake-network.ts'
@@ -15,10 +15,10 @@ export const KEY = gossipKey('the secret of the test cluster')
 export const META: MemberMeta = { version: '0.1.0', sessions: 0, load: 0, draining: false }
 
 /** Returns the parts of a member, with defaults for those that a test does not set. */
-export function partsOf(
+export function depsOf(
   name: string,
-  parts: Pick<SwimMembershipParts, 'transport'> & Partial<SwimMembershipParts>,
-): SwimMembershipParts {
+  deps: Pick<SwimMembershipDeps, 'transport'> & Partial<SwimMembershipDeps>,
+): SwimMembershipDeps {
   return {
     name,
     bootId: `boot-of-${name}`,
@@ -27,7 +27,7 @@ export function partsOf(
     keys: [KEY],
     label: 'test',
     seeds: () => [],
-    ...parts,
+    ...deps,
   }
 }
 
@@ -74,11 +74,11 @@ export class FakeCluster {
     {
       problem = () => {},
       ...changed
-    }: Partial<SwimMembershipParts> & { problem?: (error: Error) => void } = {},
+    }: Partial<SwimMembershipDeps> & { problem?: (error: Error) => void } = {},
   ): Promise<SwimMembership> {
     const address = this.addressOf(name)
     const member = new this.implementation(
-      partsOf(name, {
+      depsOf(name, {
         transport: this.network.transport(address),
         seeds: () => [this.addressOf('n0')],
         clock: this.time.clock,
@@ -97,7 +97,7 @@ export class FakeCluster {
     return member
   }
 
-  async startAll(count: number, changed: Partial<SwimMembershipParts> = {}): Promise<void> {
+  async startAll(count: number, changed: Partial<SwimMembershipDeps> = {}): Promise<void> {
     for (let i = 0; i < count; i++) await this.start(`n${i}`, changed)
     await this.time.until(() => this.agrees(), `${count} members that see one another alive`)
   }

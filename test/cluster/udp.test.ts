@@ -6,14 +6,14 @@ import {
   gossipKey,
   type Member,
   SwimMembership,
-  type SwimMembershipParts,
+  type SwimMembershipDeps,
   type Transport,
   UdpTransport,
 } from '../../cluster/index.ts'
 import { seededRandom, TEST_SEED } from '../fixtures/seeded-random.ts'
 import { until } from '../fixtures/until.ts'
 import { strictly } from '../fixtures/strictly.ts'
-import { alive, failed, KEY, META, partsOf } from './cluster-of.ts'
+import { alive, failed, KEY, META, depsOf } from './cluster-of.ts'
 
 /** Shortens the waits for deaths. The simulations test the default timing. */
 const timing = { suspicionMultiplier: 4, suspicionMaxMultiplier: 1 }
@@ -58,10 +58,10 @@ async function start(
     port = 0,
     ip = '127.0.0.1',
     ...changed
-  }: Partial<SwimMembershipParts> & { port?: number; ip?: string } = {},
+  }: Partial<SwimMembershipDeps> & { port?: number; ip?: string } = {},
 ): Promise<Started> {
   const transport = new TestedUdp({ ip, port })
-  const member = new SwimMembership(partsOf(name, { transport, timing, ...changed }))
+  const member = new SwimMembership(depsOf(name, { transport, timing, ...changed }))
   const events: string[] = []
   for (const event of ['join', 'restart', 'leave', 'fail'] as const) {
     member.on(event, (other: Member) => events.push(`${event} ${other.name}`))
@@ -241,7 +241,7 @@ t.test('unreachable seeds do not prevent a member from joining', async (t) => {
 
 t.test('a member that leaves before it has joined closes its socket', async (t) => {
   const transport = new TestedUdp()
-  const member = new SwimMembership(partsOf('n0', { transport }))
+  const member = new SwimMembership(depsOf('n0', { transport }))
   const joining = member.join()
   await member.leave()
   await joining

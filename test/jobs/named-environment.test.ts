@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import t from 'tap'
 import type { LanguageVersion } from '../../src/ides/environments/language-version.ts'
 import {
-  type EnvironmentParts,
+  type EnvironmentDeps,
   expectedPrograms,
 } from '../../src/jobs/requests/expected-programs.ts'
 import { jobRequest } from '../../src/jobs/requests/job-request.ts'
@@ -21,18 +21,18 @@ const PERSONAL = /\.virtualenvs\/python3/
 
 const makeVenv = (project: Project, path: string) => project.byHand([uv, 'venv', '--offline', path])
 const warningOf = ({ stderr }: { stderr: string }) => warningsIn(stderr).join('\n')
-const partsOf = ({ byHand, ides }: Project): EnvironmentParts => ({
+const depsOf = ({ byHand, ides }: Project): EnvironmentDeps => ({
   runAs: async (_user, script) => (await byHand(['sh', '-c', script])).stdout,
   ides,
   versions: { choose: async () => ({}), list: async () => [] },
 })
 const preview = (project: Project, name: string) =>
-  expectedPrograms(partsOf(project), 'ada', jobRequest({ script: project.path(name) }))
+  expectedPrograms(depsOf(project), 'ada', jobRequest({ script: project.path(name) }))
 
 /** Returns the fields of a run of a schedule that is created now. */
 async function scheduled(project: Project, script: string) {
   return {
-    ...(await environmentKeeper(partsOf(project))('ada', jobRequest({ script }))),
+    ...(await environmentKeeper(depsOf(project))('ada', jobRequest({ script }))),
     schedule: 's1',
   }
 }

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Result } from './run-parts.ts'
 
-interface Places {
+interface Paths {
   /** The results of this machine, one file for each key. */
   readonly folder: string
   /** The file that brings results to other machines, one line for each key. */
@@ -11,14 +11,14 @@ interface Places {
 
 /** The last result of each test. What has happened on this machine overrides a saved result. */
 export class ResultStore {
-  readonly #places: Places
+  readonly #paths: Paths
 
-  constructor(places: Places) {
-    this.#places = places
+  constructor(places: Paths) {
+    this.#paths = places
   }
 
   get(key: string): Result | undefined {
-    const { folder, saved } = this.#places
+    const { folder, saved } = this.#paths
     const own = join(folder, key)
     if (existsSync(own))
       return (JSON.parse(readFileSync(own, 'utf8')) as Result | null) ?? undefined
@@ -28,7 +28,7 @@ export class ResultStore {
 
   /** Stores a result. Without one, notes that the test must run again. */
   set(key: string, result: Result | undefined): void {
-    const { folder } = this.#places
+    const { folder } = this.#paths
     mkdirSync(folder, { recursive: true })
     writeFileSync(join(folder, key), JSON.stringify(result ?? null))
   }
@@ -45,7 +45,7 @@ export class ResultStore {
       const result = this.get(key)
       return result === undefined ? [] : [`${JSON.stringify([key, portable(result)])}\n`]
     })
-    writeFileSync(this.#places.saved, lines.join(''))
+    writeFileSync(this.#paths.saved, lines.join(''))
     return lines.length
   }
 }

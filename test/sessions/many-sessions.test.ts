@@ -24,7 +24,7 @@ function cacheOf(count: number, fields: (index: number) => Partial<Session>): Se
   return cache
 }
 
-function idleParts() {
+function idleDeps() {
   const activity = new Activity()
   const idleLimitsOf = () => ({ idleAfter: 1000, stopIdleAfter: 0, maximumAge: 0 })
   const limits = { idleLimitsOf, times: [] }
@@ -68,7 +68,7 @@ t.test(
   async (t) => {
     const sessionCache = cacheOf(3, (index) => ({ node: `node-${index}` }))
     const usage = new Usage({ launcher: {} as never })
-    const reports = new SessionReports({ node: 'own', sessionCache, usage, ...idleParts() })
+    const reports = new SessionReports({ node: 'own', sessionCache, usage, ...idleDeps() })
     const events: string[][] = []
     reports.on('measured', (nodes) => events.push([...nodes]))
     const [first, second] = sessionCache.all() as [Session, Session]
@@ -88,7 +88,7 @@ t.test(
     const running = new MarkIdle({
       node: 'own',
       sessionCache: cacheOf(100, () => unused),
-      ...idleParts(),
+      ...idleDeps(),
       signs: new BusySigns({
         usage: { load: () => undefined },
         jobs: { isBusy: () => new Promise((resolve) => answers.push(resolve)) },

@@ -10,7 +10,7 @@ import type { Session } from '../../src/sessions/session.ts'
 import { logFields } from '../fixtures/log-fields.ts'
 import { job, session } from '../fixtures/sessions/session.ts'
 
-type Parts = ConstructorParameters<typeof ReconcileSessions>[0]
+type Deps = ConstructorParameters<typeof ReconcileSessions>[0]
 
 export const { id: ID, node: NODE } = session()
 export const LOCATION = { kind: 'socket', path: '/run/ide.sock' } as const
@@ -57,7 +57,7 @@ export function reconcilerWith(
   sessionCache.apply(sessions)
   const { log, logged } = logFields()
   const launcher = { found, copies: new Map<string, SessionCopy>(), requests: [] as string[] }
-  const jobs: Parts['jobs'] = {
+  const jobs: Deps['jobs'] = {
     list: async (ids) => launcher.found.filter((each) => ids?.has(each.session) ?? true),
     submit: async ({ id, epoch }) => {
       launcher.requests.push('submit')
@@ -74,7 +74,7 @@ export function reconcilerWith(
   }
   const again: string[] = []
   const events = new EventEmitter().on('again', (id: string) => again.push(id))
-  const parts: Parts = {
+  const deps: Deps = {
     node: NODE,
     cluster,
     isOwn: ({ node }) => node === NODE,
@@ -85,7 +85,7 @@ export function reconcilerWith(
     log,
     again: (id) => void events.emit('again', id),
   }
-  const task = new ReconcileSessions(parts)
+  const task = new ReconcileSessions(deps)
   const row = (id = ID) => store.rows.get(id)
   /** Changes a row as a request does. */
   const change = async (changes: SessionChanges) => {
@@ -101,7 +101,7 @@ export function reconcilerWith(
     await setImmediate()
   }
   return {
-    parts,
+    parts: deps,
     task,
     store,
     sessionCache,

@@ -9,7 +9,7 @@ import { reachedUsers } from '../others.ts'
 import { queryInteger, readCursor, writeCursor } from '../request-fields.ts'
 import { auditExport, EXPORT_TYPES } from './audit-export.ts'
 
-export interface AuditParts {
+export interface AuditDeps {
   readonly auditStore: Pick<AuditStore, 'list'>
 }
 
@@ -80,7 +80,7 @@ const exportAudit = {
   },
 } as const
 
-export function auditRoutes(api: Api, { auditStore }: AuditParts): void {
+export function auditRoutes(api: Api, { auditStore }: AuditDeps): void {
   api.add('admin', listAudit, async (request) => {
     const { limit, cursor, ...wanted } = request.query
     const selected = { ...wanted, users: await reachedUsers(request) }

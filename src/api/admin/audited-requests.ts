@@ -11,18 +11,18 @@ import { isByToken, type SignedIn } from '../sign-in/signed-in.ts'
 /** The names of fields whose values stay out of the audit log. */
 const SECRET = /token|secret|password|key|code|webhook|base64/i
 
-export interface AuditedParts {
+export interface AuditedDeps {
   readonly audit: Audit
   readonly clientOf: (request: IncomingMessage) => { readonly address: string }
 }
 
 /** Records an event with the origin of the request. */
-export function recordRequest(parts: AuditedParts, ctx: Context, event: AuditEvent): void {
-  const { actor, address, ...means } = originOf(parts, ctx)
-  parts.audit.record({ actor, address, ...event, details: { ...event.details, ...means } })
+export function recordRequest(deps: AuditedDeps, ctx: Context, event: AuditEvent): void {
+  const { actor, address, ...means } = originOf(deps, ctx)
+  deps.audit.record({ actor, address, ...event, details: { ...event.details, ...means } })
 }
 
-function originOf({ clientOf }: AuditedParts, ctx: Context): Origin {
+function originOf({ clientOf }: AuditedDeps, ctx: Context): Origin {
   const { user, session, token, isByOperator } = ctx.state as SignedIn
   const client = { actor: isByOperator ? OPERATOR : user, address: clientOf(ctx.req).address }
   if (session !== null) return { ...client, means: 'session', bySession: session }
@@ -36,7 +36,7 @@ function originOf({ clientOf }: AuditedParts, ctx: Context): Origin {
  * It also gives each request its `origin` and `record`.
  */
 export function auditedRequests(
-  parts: AuditedParts,
+  deps: AuditedDeps,
 ): (operation: RequestShape) => Middleware<SignedIn> {
   // Pages read the same job again and again.
   const reads = new Repeats()
@@ -44,12 +44,12 @@ export function auditedRequests(
     const isRead = operation.method === 'get'
     const isListed = operation.administrators && (!isRead || operation.audited)
     let power: { readonly owner: string | undefined } | undefined
-    ctx.state.origin = originOf(parts, ctx)
-    ctx.state.record = (event) => recordRequest(parts, ctx, event)
+    ctx.state.origin = originOf(deps, ctx)
+    ctx.state.record = (event) => recordRequest(deps, ctx, event)
     ctx.state.usesPower = (owner) => (power = { owner })
     const record = (action: AuditEvent['action'], result: string | number) => {
       const user = power?.owner ?? ctx['params']?.user
-      recordRequest(parts, ctx, { action, user, details: detailsOf(operation, ctx, result) })
+      recordRequest(deps, ctx, { action, user, details: detailsOf(operation, ctx, result) })
     }
     try {
       await next()
@@ -71,7 +71,7 @@ export function auditedRequests(
 
 /** Wraps the middleware that authenticates, and records the tokens that it refuses. */
 export function auditedTokens(
-  { audit, clientOf }: AuditedParts,
+  { audit, clientOf }: AuditedDeps,
   signedIn: Middleware<SignedIn>,
 ): Middleware<SignedIn> {
   const refusals = new Repeats()

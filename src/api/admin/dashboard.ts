@@ -18,7 +18,7 @@ import { nodeJson } from '../nodes/node-json.ts'
 import { reachedUsers } from '../others.ts'
 import { queryInteger } from '../request-fields.ts'
 
-export interface DashboardParts {
+export interface DashboardDeps {
   readonly unfinished: Pick<RunningWorkStore, 'list' | 'users' | 'totals' | 'capacity'>
   readonly externalClusters: Pick<ExternalClusters, 'names' | 'standard'>
   readonly samples: Pick<SampleStore, 'between'>
@@ -76,8 +76,8 @@ const getSeries = {
 } as const
 
 /** Routes for current and past cluster usage, for administrators. */
-export function dashboardRoutes(api: Api, parts: DashboardParts & GpuHolders): void {
-  const { unfinished, samples, nodes, externalClusters } = parts
+export function dashboardRoutes(api: Api, deps: DashboardDeps & GpuHolders): void {
+  const { unfinished, samples, nodes, externalClusters } = deps
 
   api.add('admin', getDashboard, async () => {
     const [totals, users, holders, known, capacity] = await Promise.all([
@@ -98,7 +98,7 @@ export function dashboardRoutes(api: Api, parts: DashboardParts & GpuHolders): v
         memoryHolders: holders.map(totalsJson),
         nodes: known.map(nodeJson),
         capacity: runsWork ? [...capacity] : [],
-        gpus: gpusJson(known, parts),
+        gpus: gpusJson(known, deps),
         gpuProblems: known.flatMap(({ name: node, leased, gpus }) => {
           const { readProblem, denyProblem } = gpus ?? NO_PROBLEMS
           return leased && (readProblem ?? denyProblem) !== null

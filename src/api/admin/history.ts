@@ -15,7 +15,7 @@ import { historyAnswer, historyJson, useAnswer, useJson } from './history-json.t
 import { askedUsers, type Asking, isByRole } from '../others.ts'
 import { withoutOutput } from '../../jobs/job-sentences.ts'
 
-export interface HistoryParts {
+export interface HistoryDeps {
   readonly history: Pick<HistoryStore, 'list' | 'use'>
 }
 
@@ -72,7 +72,7 @@ const getUse = {
 } as const
 
 /** Routes for ended sessions and jobs, and for resource use. */
-export function historyRoutes(api: Api, { history }: HistoryParts): void {
+export function historyRoutes(api: Api, { history }: HistoryDeps): void {
   api.add('read', listHistory, async (request) => {
     const { user: wanted, state, from, to, limit, cursor, format, kind, ide } = request.query
     const owners = await askedUsers(request, wanted)

@@ -12,7 +12,7 @@ import {
 import { requireAdministrator } from '../others.ts'
 import { queryFlag } from '../request-fields.ts'
 
-export interface NoticeParts {
+export interface NoticeDeps {
   readonly notices: Pick<
     Notices,
     'shown' | 'listNotices' | 'createNotice' | 'changeNotice' | 'removeNotice' | 'on' | 'off'
@@ -68,7 +68,7 @@ const deleteNotice = {
   answers: { 204: { description: 'The notice was removed.' } },
 } as const
 
-export function noticeRoutes(api: Api, { notices }: NoticeParts): void {
+export function noticeRoutes(api: Api, { notices }: NoticeDeps): void {
   api.add('read', listNotices, async (request) => {
     if (request.query.all === 'true') requireAdministrator(request)
     const found = request.query.all === 'true' ? await notices.listNotices() : notices.shown()

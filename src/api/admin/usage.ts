@@ -14,7 +14,7 @@ import type { Api } from '../api.ts'
 import { ofUsers, reachedUsers } from '../others.ts'
 import { usageAnswer, usageCsv } from './usage-json.ts'
 
-export interface UsageParts {
+export interface UsageDeps {
   readonly pastUse: Pick<UsageStore, 'monthly'>
   readonly billRuns: Pick<BillRuns, 'activate'>
 }
@@ -52,7 +52,7 @@ const getUsage = {
   },
 } as const
 
-export function usageRoutes(api: Api, { pastUse, billRuns }: UsageParts): void {
+export function usageRoutes(api: Api, { pastUse, billRuns }: UsageDeps): void {
   api.add('admin', getUsage, async (request) => {
     const { query } = request
     const { by, user, group } = query

@@ -14,13 +14,13 @@ import type { Credentials, NamedCredential } from '../../credentials/credentials
 import type { SigningKeys } from '../../credentials/issuer/signing-keys.ts'
 import type { KeptStore } from '../../credentials/kept-credentials.ts'
 import { AtelierError } from '../../errors.ts'
-import { type AuditedParts, recordRequest } from '../admin/audited-requests.ts'
+import { type AuditedDeps, recordRequest } from '../admin/audited-requests.ts'
 import type { Api } from '../api.ts'
 
 /** A connection that a user has begun. */
 export type ConnectAttempt = OAuthAttempt & { readonly user: string; readonly name: string }
 
-export interface CredentialParts extends AuditedParts {
+export interface CredentialDeps extends AuditedDeps {
   readonly live: Pick<LiveConfig, 'config'>
   readonly credentials: Credentials
   readonly signingKeys: SigningKeys
@@ -126,8 +126,8 @@ const rotateSigningKey = {
 } as const
 
 /** Routes with which users see and connect their credentials. None returns a token. */
-export function credentialRoutes(api: Api, parts: CredentialParts): void {
-  const { live, credentials, connections, kept, attempts, signingKeys, isSecure } = parts
+export function credentialRoutes(api: Api, deps: CredentialDeps): void {
+  const { live, credentials, connections, kept, attempts, signingKeys, isSecure } = deps
   const browserOf = ({ req }: Context) => ({ headers: req.headers, secure: isSecure(req) })
   const serviceOf = async (user: string, name: string): Promise<NamedCredential> => {
     const found = (await credentials.of(user)).allowed.find(([each]) => each === name)
@@ -179,7 +179,7 @@ export function credentialRoutes(api: Api, parts: CredentialParts): void {
     }
     ctx.append('Set-Cookie', attempts.clear(attempt, isSecure(ctx.req)))
     await connections.connect(user, await serviceOf(user, attempt.name), attempt, body.code)
-    recordRequest(parts, ctx, {
+    recordRequest(deps, ctx, {
       action: 'credential.connected',
       user,
       details: { name: attempt.name },
@@ -190,7 +190,7 @@ export function credentialRoutes(api: Api, parts: CredentialParts): void {
   api.add('sessions', disconnect, async ({ user, params: { name }, ctx }) => {
     const event = { action: 'credential.disconnected', user, details: { name } } as const
     const own = await kept.find(user, name)
-    if (await kept.remove(user, name)) recordRequest(parts, ctx, event)
+    if (await kept.remove(user, name)) recordRequest(deps, ctx, event)
     if (own !== undefined) await connections.revoke(own)
     return { status: 204 }
   })

@@ -3,11 +3,11 @@ import type { Context } from 'koa'
 import { usesSource } from '../../config/tables/credentials-table.ts'
 import { discoveryOf, DOCUMENTS, issuerOf } from '../../credentials/issuer/issuer.ts'
 import { AtelierError } from '../../errors.ts'
-import type { CredentialParts } from './credentials.ts'
+import type { CredentialDeps } from './credentials.ts'
 
 /** Adds what other services and the shells of runs fetch. It is outside the API, because every node answers it from memory. */
-export function runRoutes(router: Router, parts: CredentialParts): void {
-  const { live, credentials, signingKeys, clientOf } = parts
+export function runRoutes(router: Router, deps: CredentialDeps): void {
+  const { live, credentials, signingKeys, clientOf } = deps
   const publish = (make: () => Promise<object> | object) => async (ctx: Context) => {
     if (!usesSource(live.config, 'issuer')) throw new AtelierError('NOT_FOUND')
     ctx.body = await make()

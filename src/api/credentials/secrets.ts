@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { SecretOwner } from '../../credentials/secrets/secret.ts'
 import type { Secrets } from '../../credentials/secrets/secrets.ts'
-import { type AuditedParts, recordRequest } from '../admin/audited-requests.ts'
+import { type AuditedDeps, recordRequest } from '../admin/audited-requests.ts'
 import type { Api } from '../api.ts'
 
 const isFile = z
@@ -92,8 +92,8 @@ const deleteGroupSecret = {
 } as const
 
 /** Routes that list, set and delete secrets. The scope `jobs` is enough for a user's own, because a job could read them. */
-export function secretRoutes(api: Api, parts: AuditedParts & { readonly secrets: Secrets }): void {
-  const { secrets } = parts
+export function secretRoutes(api: Api, deps: AuditedDeps & { readonly secrets: Secrets }): void {
+  const { secrets } = deps
   const list = async (user: string | null) => {
     const items = (await secrets.list(user)).map((each) => ({
       ...each,
@@ -109,7 +109,7 @@ export function secretRoutes(api: Api, parts: AuditedParts & { readonly secrets:
   ) => {
     if (body === undefined) await secrets.remove(owner, name)
     else await secrets.set(owner, { ...body, name }, Buffer.from(body.valueBase64, 'base64'))
-    recordRequest(parts, ctx, {
+    recordRequest(deps, ctx, {
       action: body ? 'credential.secret-set' : 'credential.secret-deleted',
       ...(owner.user !== null && { user: owner.user }),
       details: { name, group: owner.group ?? undefined },

@@ -8,7 +8,7 @@ import { largestAnswer, largestScript, parseLargest } from '../../files/disks/la
 import { teamsDisk, teamsRow } from '../../files/disks/teams-disk.ts'
 
 /** Dependencies of the routes about disk space. */
-export interface DiskParts {
+export interface DiskDeps {
   readonly disks: ReturnType<typeof diskReadings>
   readonly measureAs: RunAs
 }
@@ -52,7 +52,7 @@ const listDisks = {
 } as const
 
 /** Routes about disk space. `teams` is the directory of team folders. */
-export function diskRoutes(api: Api, { disks, measureAs }: DiskParts, teams?: string): void {
+export function diskRoutes(api: Api, { disks, measureAs }: DiskDeps, teams?: string): void {
   const measureTeams = teams === undefined ? undefined : teamsDisk(teams)
   const searches = new Map<string, Promise<string>>()
   api.add('read', getDiskUse, async ({ user, query }) => {

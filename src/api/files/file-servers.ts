@@ -54,7 +54,7 @@ export interface FileServerPlaces {
   stop?(): Promise<void>
 }
 
-interface FileServersParts {
+interface FileServersDeps {
   readonly places: FileServerPlaces
   /** Throws if the name has passed to another account. A running server has the earlier uid, which may be another person's. */
   readonly requireSameAccount: (user: string) => Promise<void>
@@ -65,11 +65,11 @@ interface FileServersParts {
  * ends some minutes after the last one. Its answers are untrusted, because its user could change them.
  */
 export class FileServers {
-  readonly #parts: FileServersParts
+  readonly #deps: FileServersDeps
   readonly #servers = new Map<string, Promise<Running>>()
 
-  constructor(parts: FileServersParts) {
-    this.#parts = parts
+  constructor(deps: FileServersDeps) {
+    this.#deps = deps
   }
 
   /** Returns the answer of a user's file server, checked with the schema. Throws its errors and LAUNCHER_UNAVAILABLE. */
@@ -86,7 +86,7 @@ export class FileServers {
 
   /** Sends a request to a user's file server, and returns the response when it begins. Throws like `ask`. */
   async open(user: string, request: FileRequest): Promise<Dispatcher.ResponseData> {
-    await this.#parts.requireSameAccount(user)
+    await this.#deps.requireSameAccount(user)
     const server = await this.#serverOf(user, request.need ?? 'work')
     const answer = await this.#send(server, request).catch((error: unknown) => {
       if (!isGone(error)) throw filesUnavailable(error)
@@ -110,7 +110,7 @@ export class FileServers {
 
   /** True if this node has a file server of the user, or is starting one. */
   isInUse(user: string): boolean {
-    return this.#servers.has(user) || this.#parts.places.isStarting?.(user) === true
+    return this.#servers.has(user) || this.#deps.places.isStarting?.(user) === true
   }
 
   /** Leaves the user's file server at once, because the name has lost that account. */
@@ -127,7 +127,7 @@ export class FileServers {
 
   /** Leaves all file servers. Their users' uploads continue at another node. */
   async stop(): Promise<void> {
-    await this.#parts.places.stop?.()
+    await this.#deps.places.stop?.()
     const servers = [...this.#servers.values()]
     this.#servers.clear()
     await Promise.all(servers.map(async (server) => (await server.catch(() => null))?.release()))
@@ -165,7 +165,7 @@ export class FileServers {
   async #serverOf(user: string, need: Need): Promise<Running> {
     const running = this.#servers.get(user)
     if (running !== undefined) return running
-    const place = await this.#parts.places.placeOf(user, need)
+    const place = await this.#deps.places.placeOf(user, need)
     const known = this.#servers.get(user)
     if (known !== undefined) return known
     const forget = (): void => {

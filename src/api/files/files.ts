@@ -2,7 +2,7 @@ import type { Context } from 'koa'
 import { z } from 'zod'
 import type { AuditAction } from '../../audit/audit-event.ts'
 import { asAtelierError } from '../../errors.ts'
-import { type AuditedParts, recordRequest } from '../admin/audited-requests.ts'
+import { type AuditedDeps, recordRequest } from '../admin/audited-requests.ts'
 import type { Api } from '../api.ts'
 import { queryInteger } from '../request-fields.ts'
 import {
@@ -16,7 +16,7 @@ import {
 } from './file-json.ts'
 import type { FileServers } from './file-servers.ts'
 
-export interface FileParts {
+export interface FileDeps {
   readonly fileServers: Pick<FileServers, 'ask' | 'open'>
 }
 
@@ -153,8 +153,8 @@ interface PathsRequest {
 }
 
 /** Lists and changes files with the permissions of the user's account. */
-export function fileRoutes(api: Api, parts: FileParts & AuditedParts): void {
-  const { fileServers } = parts
+export function fileRoutes(api: Api, deps: FileDeps & AuditedDeps): void {
+  const { fileServers } = deps
   api.add('read', listFiles, async ({ user, query }) => {
     const ask = {
       ...query,
@@ -171,7 +171,7 @@ export function fileRoutes(api: Api, parts: FileParts & AuditedParts): void {
   api.add('files', renameFile, async ({ user, body: ask, ctx }) => {
     const body = await fileServers.ask(user, placeAnswer, { operation: 'rename', ask })
     const details = { paths: [ask.path], count: 1, to: body.path }
-    recordRequest(parts, ctx, { action: 'file.moved', user, details })
+    recordRequest(deps, ctx, { action: 'file.moved', user, details })
     return { status: 200, body }
   })
   api.add('read', listBin, async ({ user, query: ask }) => {
@@ -187,7 +187,7 @@ export function fileRoutes(api: Api, parts: FileParts & AuditedParts): void {
     const request = { operation, ask, isLong: true }
     const record = (paths: readonly string[], more: object = {}) => {
       if (action === undefined || paths.length === 0) return
-      recordRequest(parts, ctx, {
+      recordRequest(deps, ctx, {
         action,
         user,
         details: { paths, count: paths.length, to: ask.folder, ...more },

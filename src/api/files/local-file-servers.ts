@@ -14,7 +14,7 @@ const START_MS = 20_000
 const LOOK_AGAIN_MS = 20
 const CONNECT_MS = 5000
 
-interface LocalFileServersParts {
+interface LocalFileServersDeps {
   readonly launcher: Pick<Launcher, 'submit' | 'get' | 'network' | 'control'>
   readonly program: OwnProgram
   /** The Launcher cluster that runs jobs on this server, if it is not the default one. */
@@ -23,11 +23,11 @@ interface LocalFileServersParts {
 
 /** Starts file servers on this server, as jobs of the Launcher. */
 export class LocalFileServers implements FileServerPlaces {
-  readonly #parts: LocalFileServersParts
+  readonly #deps: LocalFileServersDeps
   readonly #starts = new Map<string, Promise<IdePlace>>()
 
-  constructor(parts: LocalFileServersParts) {
-    this.#parts = parts
+  constructor(deps: LocalFileServersDeps) {
+    this.#deps = deps
   }
 
   /** Starts a file server, and returns its socket. Simultaneous calls share one server. */
@@ -39,7 +39,7 @@ export class LocalFileServers implements FileServerPlaces {
   }
 
   async #start(user: string): Promise<IdePlace> {
-    const { launcher, program, cluster } = this.#parts
+    const { launcher, program, cluster } = this.#deps
     const job = await launcher.submit(
       {
         user,
@@ -63,7 +63,7 @@ export class LocalFileServers implements FileServerPlaces {
 
   /** Waits until a file server listens. */
   async #socketOf(job: string): Promise<IdePlace> {
-    const { launcher } = this.#parts
+    const { launcher } = this.#deps
     const deadline = performance.now() + START_MS
     let last: unknown
     while (performance.now() < deadline) {

@@ -8,7 +8,7 @@ import {
   unsavedNotebookJson,
 } from './project-json.ts'
 
-export interface ProjectParts {
+export interface ProjectDeps {
   readonly projects: Pick<Projects, 'list'>
 }
 
@@ -32,7 +32,7 @@ const listProjects = {
 } as const
 
 /** `GET /projects`: the user's recent project folders. */
-export function projectRoutes(api: Api, { projects }: ProjectParts): void {
+export function projectRoutes(api: Api, { projects }: ProjectDeps): void {
   api.add('read', listProjects, async ({ user }) => {
     const { projects: found, unsavedNotebooks: unsaved, complete } = await projects.list(user)
     const unsavedNotebooks = unsaved.map(unsavedNotebookJson)

@@ -1,13 +1,13 @@
 import type { Readable } from 'node:stream'
 import type { Context } from 'koa'
 import { z } from 'zod'
-import { type AuditedParts, recordRequest } from '../admin/audited-requests.ts'
+import { type AuditedDeps, recordRequest } from '../admin/audited-requests.ts'
 import { optionalText } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 import { queryPlace } from '../request-fields.ts'
 import { ENTRY_ERRORS, fileName, filePath, uploadAnswer } from './file-json.ts'
 import { separateBody } from './file-servers.ts'
-import type { FileParts } from './files.ts'
+import type { FileDeps } from './files.ts'
 
 const FILE = 'application/octet-stream'
 
@@ -131,8 +131,8 @@ const cancelUpload = {
 } as const
 
 /** Sends and receives files of any size. The client's speed determines that of reading and writing. */
-export function transferRoutes(api: Api, parts: FileParts & AuditedParts): void {
-  const { fileServers } = parts
+export function transferRoutes(api: Api, deps: FileDeps & AuditedDeps): void {
+  const { fileServers } = deps
   api.add('files', readFile, async ({ user, query: { path }, headers, ctx }) => {
     const ask = { path, range: headers.range, ifRange: headers['if-range'] }
     const answer = await fileServers.open(user, { operation: 'read', ask })
@@ -149,7 +149,7 @@ export function transferRoutes(api: Api, parts: FileParts & AuditedParts): void 
         bytes: Number(received['content-length']),
         range: received['content-range'],
       }
-      recordRequest(parts, ctx, { action: 'file.downloaded', user, details })
+      recordRequest(deps, ctx, { action: 'file.downloaded', user, details })
     }
     return {
       status: statusCode === 206 ? 206 : statusCode === 416 ? 416 : 200,
@@ -159,7 +159,7 @@ export function transferRoutes(api: Api, parts: FileParts & AuditedParts): void 
   })
   api.add('files', downloadFolder, async ({ user, query: ask, ctx }) => {
     const { body } = await fileServers.open(user, { operation: 'archive', ask })
-    recordRequest(parts, ctx, {
+    recordRequest(deps, ctx, {
       action: 'file.downloaded',
       user,
       details: { ...ask, archive: true },
@@ -185,7 +185,7 @@ export function transferRoutes(api: Api, parts: FileParts & AuditedParts): void 
       const request = { operation: 'upload', ask, body }
       const state = await fileServers.ask(user, uploadAnswer, request)
       const details = { path: state.path, bytes: query.size }
-      if (state.path !== null) recordRequest(parts, ctx, { action: 'file.uploaded', user, details })
+      if (state.path !== null) recordRequest(deps, ctx, { action: 'file.uploaded', user, details })
       return { status: 200, body: state }
     } finally {
       body.destroy()

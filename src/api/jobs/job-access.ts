@@ -1,8 +1,8 @@
 import type { OutputFiles } from '../../jobs/output/output-files.ts'
 import type { WorkbenchJob } from '../../jobs/workbench-job.ts'
-import type { JobHolderParts } from '../middleware.ts'
+import type { JobHolderDeps } from '../middleware.ts'
 
-export interface JobOutputAccess extends Pick<JobHolderParts, 'jobFor'> {
+export interface JobOutputAccess extends Pick<JobHolderDeps, 'jobFor'> {
   /** Returns the files of a job on this node. */
   readonly jobFiles: (id: string) => OutputFiles
   /** True if the complete output of the job is stored; false while that is unknown. */

@@ -2,9 +2,9 @@ import { z } from 'zod'
 import { commandChoices, type AllowedCommands } from '../../jobs/requests/allowed-commands.ts'
 import type { RunningJobs } from '../../jobs/running-jobs.ts'
 import type { Api } from '../api.ts'
-import { clusterAnswer, type ClusterChoiceParts, clustersFor } from '../sessions/cluster-choices.ts'
+import { clusterAnswer, type ClusterChoiceDeps, clustersFor } from '../sessions/cluster-choices.ts'
 
-export interface JobChoiceParts extends ClusterChoiceParts {
+export interface JobChoiceDeps extends ClusterChoiceDeps {
   /** Returns the commands that are currently allowed. */
   readonly jobCommands: () => AllowedCommands
   readonly runningJobs: Pick<RunningJobs, 'running' | 'waiting'>
@@ -41,12 +41,12 @@ const getJobChoices = {
 } as const
 
 /** `GET /job-choices`: Launcher clusters, commands and limits. */
-export function jobChoiceRoutes(api: Api, parts: JobChoiceParts): void {
-  const { jobCommands, runningJobs, userLimits } = parts
+export function jobChoiceRoutes(api: Api, deps: JobChoiceDeps): void {
+  const { jobCommands, runningJobs, userLimits } = deps
 
   api.add('read', getJobChoices, async ({ user }) => {
     const [clusters, limits] = await Promise.all([
-      clustersFor(user, 'jobs', parts),
+      clustersFor(user, 'jobs', deps),
       userLimits.of(user),
     ])
     return {

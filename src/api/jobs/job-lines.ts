@@ -81,8 +81,8 @@ const searchJobOutput = {
 } as const
 
 /** `GET /jobs/{id}/lines` and `/search`: reads and searches a job's output by line. */
-export function jobLineRoutes(api: Api, parts: JobOutputAccess): void {
-  const { jobFiles, isJobComplete } = parts
+export function jobLineRoutes(api: Api, deps: JobOutputAccess): void {
+  const { jobFiles, isJobComplete } = deps
 
   const reading = async <T>(id: string, none: T, read: (reader: OutputReader) => Promise<T>) => {
     const reader = await OutputReader.open(jobFiles(id))

@@ -36,11 +36,11 @@ const followJob = {
 } as const
 
 /** `GET /jobs/{id}/output/events`: follows the output of a job. */
-export function jobOutputEventRoutes(api: Api, parts: JobOutputAccess): void {
+export function jobOutputEventRoutes(api: Api, deps: JobOutputAccess): void {
   api.addStream('read', followJob, ({ params, query, headers }) => {
     const last = headers['last-event-id']
     const from = last === undefined ? query.from : Number(last)
-    return (stream) => void follow(stream, { id: params.id, from }, parts)
+    return (stream) => void follow(stream, { id: params.id, from }, deps)
   })
 }
 

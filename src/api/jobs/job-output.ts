@@ -3,7 +3,7 @@ import { OUTPUT_TYPES } from '../../launcher/service/protocol.ts'
 import type { LauncherClusters } from '../../launcher/service/launcher.ts'
 import type { Api, StreamOf } from '../api.ts'
 
-export interface JobOutputParts {
+export interface JobOutputDeps {
   readonly launcher: Pick<LauncherClusters, 'get' | 'output'>
   /** Removes a session's secrets from the output of its job. */
   readonly scrub: (sessionId: string, text: string) => string
@@ -28,16 +28,16 @@ const followJobOutput = {
 } as const
 
 /** `GET /launcher/jobs/{id}/output`: follows the output of a Launcher job, for administrators. */
-export function jobOutputRoutes(api: Api, parts: JobOutputParts): void {
+export function jobOutputRoutes(api: Api, deps: JobOutputDeps): void {
   api.addStream('admin', followJobOutput, ({ params, query }) => {
-    return (stream) => void follow(stream, { id: params.id, type: query.type }, parts)
+    return (stream) => void follow(stream, { id: params.id, type: query.type }, deps)
   })
 }
 
 async function follow(
   stream: StreamOf<typeof followJobOutput>,
   { id, type }: { id: string; type: (typeof OUTPUT_TYPES)[number] },
-  { launcher, scrub, stopping }: JobOutputParts,
+  { launcher, scrub, stopping }: JobOutputDeps,
 ): Promise<void> {
   try {
     const signal = AbortSignal.any([stream.signal, stopping])

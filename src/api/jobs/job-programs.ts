@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { type JobProgramsParts, readJobPrograms } from '../../jobs/command/job-programs.ts'
+import { type JobProgramsDeps, readJobPrograms } from '../../jobs/command/job-programs.ts'
 import { jobRequest } from '../../jobs/requests/job-request.ts'
 import type { JobRequest } from '../../jobs/workbench-job.ts'
 import {
@@ -7,7 +7,7 @@ import {
   missingKernelSchema,
 } from '../../jobs/requests/expected-programs.ts'
 import type { Api } from '../api.ts'
-import type { JobHolderParts } from '../middleware.ts'
+import type { JobHolderDeps } from '../middleware.ts'
 import { usedProgramAnswer } from '../sessions/versions.ts'
 import { jobBody } from './job-bodies.ts'
 
@@ -51,21 +51,21 @@ const previewPrograms = {
   },
 } as const
 
-export interface JobProgramRouteParts extends JobProgramsParts {
+export interface JobProgramRouteDeps extends JobProgramsDeps {
   readonly expectedPrograms: (user: string, request: JobRequest) => Promise<ExpectedPrograms>
 }
 
 /** `GET /jobs/{id}/programs` and `POST /job-choices/programs`: the Python and R that a job runs, or would run. */
 export function jobProgramRoutes(
   api: Api,
-  parts: JobProgramRouteParts & Pick<JobHolderParts, 'jobFor'>,
+  deps: JobProgramRouteDeps & Pick<JobHolderDeps, 'jobFor'>,
 ): void {
   api.add('jobs', previewPrograms, async ({ user, body }) => ({
     status: 200,
-    body: await parts.expectedPrograms(user, jobRequest(body)),
+    body: await deps.expectedPrograms(user, jobRequest(body)),
   }))
   api.add('read', listJobPrograms, async (request) => {
-    const job = await parts.jobFor(request, request.params.id)
-    return { status: 200, body: { items: await readJobPrograms(job, parts) } }
+    const job = await deps.jobFor(request, request.params.id)
+    return { status: 200, body: { items: await readJobPrograms(job, deps) } }
   })
 }

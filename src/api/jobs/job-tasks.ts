@@ -3,10 +3,10 @@ import { AtelierError } from '../../errors.ts'
 import { jobTask } from '../../launcher/job-array.ts'
 import { isFinalStatus } from '../../launcher/service/job.ts'
 import type { Api } from '../api.ts'
-import type { JobParts } from './jobs.ts'
+import type { JobDeps } from './jobs.ts'
 import { jobFor } from './others-jobs.ts'
 
-export interface JobTaskParts extends Pick<JobParts, 'workbenchJobs'> {
+export interface JobTaskDeps extends Pick<JobDeps, 'workbenchJobs'> {
   /** Has a Launcher stop one task of a Launcher job. */
   readonly stopTask: (launcherJob: string, index: number) => Promise<void>
 }
@@ -39,7 +39,7 @@ const stopJobTask = {
   answers: { 204: { description: 'The task has ended or ends soon. The other tasks continue.' } },
 } as const
 
-export function jobTaskRoutes(api: Api, { workbenchJobs: jobs, stopTask }: JobTaskParts): void {
+export function jobTaskRoutes(api: Api, { workbenchJobs: jobs, stopTask }: JobTaskDeps): void {
   api.add('read', listJobTasks, async (request) => {
     const { tasks = [] } = await jobFor(jobs, request, request.params.id)
     return { status: 200, body: { items: tasks } }

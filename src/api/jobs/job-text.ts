@@ -23,13 +23,13 @@ const getJobText = {
   },
 } as const
 
-export interface JobTextParts {
+export interface JobTextDeps {
   readonly workbenchJobs: Pick<Jobs, 'getJob'>
   readonly jobTexts: Pick<JobTexts, 'get'>
 }
 
 /** `GET /jobs/{id}/text`. The text is a user's file, so it needs the scope for files, and administrators do not get it. */
-export function jobTextRoutes(api: Api, { workbenchJobs, jobTexts }: JobTextParts): void {
+export function jobTextRoutes(api: Api, { workbenchJobs, jobTexts }: JobTextDeps): void {
   api.add('files', getJobText, async ({ user, params }) => {
     const text = await jobTexts.get((await workbenchJobs.getJob(user, params.id)).textDigest)
     return { status: 200, body: { base64: text?.toString('base64') ?? null } }

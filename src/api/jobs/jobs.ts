@@ -14,7 +14,7 @@ import {
   readCursor,
   writeCursor,
 } from '../request-fields.ts'
-import { checkChoice, type ClusterChoiceParts } from '../sessions/cluster-choices.ts'
+import { checkChoice, type ClusterChoiceDeps } from '../sessions/cluster-choices.ts'
 import { jobBody, stopBody } from './job-bodies.ts'
 import { jobAnswer, type JobExtras, jobJson } from './job-json.ts'
 import { askedUsers, type Asking, isByRole } from '../others.ts'
@@ -22,7 +22,7 @@ import { stopJobFor } from '../stops.ts'
 import { jobFor } from './others-jobs.ts'
 import { withoutOutput } from '../../jobs/job-sentences.ts'
 
-export interface JobParts extends ClusterChoiceParts {
+export interface JobDeps extends ClusterChoiceDeps {
   readonly workbenchJobs: Jobs
   readonly jobExtras: JobExtras
 }
@@ -138,8 +138,8 @@ const runJobAgain = {
   answers: submitted,
 } as const
 
-export function jobRoutes(api: Api, parts: JobParts): void {
-  const { workbenchJobs: jobs, jobExtras: extras } = parts
+export function jobRoutes(api: Api, deps: JobDeps): void {
+  const { workbenchJobs: jobs, jobExtras: extras } = deps
   const reported = ({ job, replayed }: SubmittedJob) => ({
     status: 201 as const,
     headers: {
@@ -202,7 +202,7 @@ export function jobRoutes(api: Api, parts: JobParts): void {
   api.add('jobs', submitJob, async ({ user, session, origin, body, headers, ctx }) => {
     const once = onceOf(headers['idempotency-key'], ctx.request.body)
     if (body.cluster !== null || body.options !== null) {
-      await checkChoice(user, 'jobs', body, parts)
+      await checkChoice(user, 'jobs', body, deps)
     }
     const { script, textBase64 } = body
     const text =

@@ -1,17 +1,17 @@
 import { z } from 'zod'
 import type { Schedule } from '../../jobs/schedules/schedule.ts'
 import type { Schedules } from '../../jobs/schedules/schedules.ts'
-import { type AuditedParts, recordRequest } from '../admin/audited-requests.ts'
+import { type AuditedDeps, recordRequest } from '../admin/audited-requests.ts'
 import type { Api } from '../api.ts'
 import { fingerprintOf, idempotencyKey, queryUser } from '../request-fields.ts'
 import { jobAnswer, jobJson, type JobExtras } from './job-json.ts'
-import { checkChoice, type ClusterChoiceParts } from '../sessions/cluster-choices.ts'
+import { checkChoice, type ClusterChoiceDeps } from '../sessions/cluster-choices.ts'
 import { amongAll, askedUsers, isByRole, ofUsers } from '../others.ts'
 import { changeScheduleBody, createScheduleBody } from './schedule-bodies.ts'
 import { scheduleAnswer, scheduleJson } from './schedule-json.ts'
 import type { SignedIn } from '../sign-in/signed-in.ts'
 
-export interface ScheduleParts extends ClusterChoiceParts {
+export interface ScheduleDeps extends ClusterChoiceDeps {
   readonly schedules: Schedules
   readonly jobExtras: JobExtras
 }
@@ -119,8 +119,8 @@ const runSchedule = {
   },
 } as const
 
-export function scheduleRoutes(api: Api, parts: ScheduleParts & AuditedParts): void {
-  const { schedules, jobExtras } = parts
+export function scheduleRoutes(api: Api, deps: ScheduleDeps & AuditedDeps): void {
+  const { schedules, jobExtras } = deps
 
   api.add('read', listSchedules, async (request) => {
     const { user } = request
@@ -141,10 +141,10 @@ export function scheduleRoutes(api: Api, parts: ScheduleParts & AuditedParts): v
     const key = headers['idempotency-key']
     const once = key === undefined ? undefined : { key, fingerprint: fingerprintOf(body) }
     if (body.request.cluster !== null || body.request.options !== null) {
-      await checkChoice(user, 'jobs', body.request, parts)
+      await checkChoice(user, 'jobs', body.request, deps)
     }
     const schedule = await schedules.createSchedule(user, body, once)
-    recordRequest(parts, ctx, { action: 'schedule.created', user, details: detailsOf(schedule) })
+    recordRequest(deps, ctx, { action: 'schedule.created', user, details: detailsOf(schedule) })
     return {
       status: 201,
       headers: { Location: `/api/v1/schedules/${schedule.id}` },
@@ -170,11 +170,11 @@ export function scheduleRoutes(api: Api, parts: ScheduleParts & AuditedParts): v
         cluster: cluster === undefined ? known.cluster : cluster,
         options: options === undefined ? known.options : options,
       }
-      await checkChoice(user, 'jobs', wanted, parts)
+      await checkChoice(user, 'jobs', wanted, deps)
     }
     const changed = await schedules.changeSchedule(owner, request.params.id, body)
     const details = { ...detailsOf(changed), fields: Object.keys(body) }
-    recordRequest(parts, request.ctx, { action: 'schedule.changed', user: owner, details })
+    recordRequest(deps, request.ctx, { action: 'schedule.changed', user: owner, details })
     return { status: 200, body: shownTo(request, changed) }
   })
 
@@ -182,7 +182,7 @@ export function scheduleRoutes(api: Api, parts: ScheduleParts & AuditedParts): v
     const owner = await ownerOf(schedules, request, request.params.id)
     await schedules.removeSchedule(owner, request.params.id)
     const details = { schedule: request.params.id }
-    recordRequest(parts, request.ctx, { action: 'schedule.removed', user: owner, details })
+    recordRequest(deps, request.ctx, { action: 'schedule.removed', user: owner, details })
     return { status: 204 }
   })
 

@@ -7,7 +7,7 @@ import type { WebhookSecrets } from '../../deliveries/webhooks/webhook-secrets.t
 import { textOrNull, time } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 
-export interface WebhookParts {
+export interface WebhookDeps {
   readonly workbenchJobs: Pick<Jobs, 'getJob'>
   readonly deliveries: Pick<DeliveryStore, 'ofJob'>
   readonly webhookSecrets: WebhookSecrets
@@ -79,7 +79,7 @@ const listDeliveries = {
 
 export function webhookRoutes(
   api: Api,
-  { workbenchJobs, deliveries, webhookSecrets }: WebhookParts,
+  { workbenchJobs, deliveries, webhookSecrets }: WebhookDeps,
 ): void {
   // Requires "jobs" instead of "read": the secret allows forging webhooks.
   api.add('jobs', getWebhookSecret, async ({ user }) => {

@@ -12,7 +12,7 @@ const READ_MS = 30_000
 /** By how much the clock of a file server may be ahead. */
 const CLOCKS_MS = 10_000
 
-interface DocumentParts {
+interface DocumentDeps {
   readonly jobs: Pick<JobStore, 'get'>
   readonly schedules: Pick<ScheduleStore, 'get'>
   readonly fileServers: Pick<FileServers, 'ask' | 'open'>
@@ -25,7 +25,7 @@ export function documentReader({
   schedules,
   fileServers,
   audit,
-}: DocumentParts): ReadDocument {
+}: DocumentDeps): ReadDocument {
   return async ({ user, job: id, reader }, maxBytes) => {
     const job = await jobs.get(id)
     if (job?.user !== user) return 'missing'

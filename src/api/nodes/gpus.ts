@@ -73,8 +73,8 @@ const listGpus = {
 } as const
 
 /** `GET /gpus`. The dashboard has the GPUs of all users. */
-export function gpuRoutes(api: Api, parts: GpuHolders & { nodes: Pick<Nodes, 'listNodes'> }): void {
+export function gpuRoutes(api: Api, deps: GpuHolders & { nodes: Pick<Nodes, 'listNodes'> }): void {
   api.add('read', listGpus, async ({ user }) => {
-    return { status: 200, body: { items: gpusJson(await parts.nodes.listNodes(), parts, user) } }
+    return { status: 200, body: { items: gpusJson(await deps.nodes.listNodes(), deps, user) } }
   })
 }

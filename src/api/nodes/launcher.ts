@@ -12,7 +12,7 @@ import {
 } from './launcher-json.ts'
 import { queryList } from '../request-fields.ts'
 
-export interface LauncherParts {
+export interface LauncherDeps {
   /** The Launcher of this node, with access to all users' jobs. */
   readonly launcher: LauncherClusters
 }
@@ -95,7 +95,7 @@ const controlJob = {
 } as const
 
 /** Routes for the Launcher of this node and its jobs, for administrators. */
-export function launcherRoutes(api: Api, { launcher }: LauncherParts): void {
+export function launcherRoutes(api: Api, { launcher }: LauncherDeps): void {
   api.add('admin', getLauncher, async () => ({ status: 200, body: await launcher.status() }))
 
   api.add('admin', getLauncherCluster, async ({ params }) => ({

@@ -5,7 +5,7 @@ import { AtelierError } from '../../errors.ts'
 import type { Log } from '../../log.ts'
 import { errorAnswers } from '../middleware.ts'
 
-export interface MetricsParts {
+export interface MetricsDeps {
   readonly scrape: { readonly contentType: string; text(): Promise<string> }
   /** Returns the nodes in the format of Prometheus' service discovery. */
   readonly scrapeTargets: () => readonly object[]
@@ -19,7 +19,7 @@ export interface MetricsParts {
  */
 export function metricsRoutes(
   router: Router,
-  { scrape, scrapeTargets, metricsToken }: MetricsParts,
+  { scrape, scrapeTargets, metricsToken }: MetricsDeps,
   { isOpen }: { readonly isOpen: boolean },
 ): void {
   const guard: RouterMiddleware = async (ctx, next) => {
@@ -41,12 +41,12 @@ export function metricsRoutes(
 }
 
 /** Serves only the metrics, for a separate address that only Prometheus reaches. */
-export function metricsApp(parts: MetricsParts & { readonly log: Log }): Koa {
+export function metricsApp(deps: MetricsDeps & { readonly log: Log }): Koa {
   const app = new Koa()
   app.silent = true
-  app.use(errorAnswers(parts.log))
+  app.use(errorAnswers(deps.log))
   const router = new Router()
-  metricsRoutes(router, parts, { isOpen: true })
+  metricsRoutes(router, deps, { isOpen: true })
   app.use(router.routes())
   return app
 }

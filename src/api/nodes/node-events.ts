@@ -4,7 +4,7 @@ import type { Api } from '../api.ts'
 import { errorAnswer } from '../error-responses.ts'
 import { nodeJson, nodesAnswer } from './node-json.ts'
 
-export interface NodeEventParts {
+export interface NodeEventDeps {
   readonly nodeWatch: Pick<NodeWatch, 'listen'>
 }
 
@@ -23,7 +23,7 @@ const followNodes = {
 } as const
 
 /** `GET /nodes/events`: follows the state of the nodes, for administrators. */
-export function nodeEventRoutes(api: Api, { nodeWatch }: NodeEventParts): void {
+export function nodeEventRoutes(api: Api, { nodeWatch }: NodeEventDeps): void {
   api.addStream('admin', followNodes, () => (stream) => {
     const unlisten = nodeWatch.listen((reported) => {
       if ('nodes' in reported) stream.send('nodes', { items: reported.nodes.map(nodeJson) })

@@ -5,7 +5,7 @@ import { lineOfText, queryFlag } from '../request-fields.ts'
 import { nodeAnswer, nodeJson, nodesAnswer, nodeSessionJson, nodeWorkAnswer } from './node-json.ts'
 import type { SessionExtras } from '../sessions/session-json.ts'
 
-export interface NodeParts {
+export interface NodeDeps {
   readonly nodes: Pick<
     Nodes,
     | 'listNodes'
@@ -124,7 +124,7 @@ const removeNode = {
 /**
  * Routes to list, drain, undrain and remove nodes, to declare them dead, and to list their sessions, for administrators.
  */
-export function nodeRoutes(api: Api, { nodes, extras }: NodeParts): void {
+export function nodeRoutes(api: Api, { nodes, extras }: NodeDeps): void {
   api.add('admin', listNodes, async () => ({
     status: 200,
     body: { items: (await nodes.listNodes()).map(nodeJson) },

@@ -7,7 +7,7 @@ import { AtelierError } from '../../errors.ts'
 import { type PeerExamination, peerExaminationRoutes } from './peer-examination.ts'
 import type { SessionReport } from '../../sessions/session-reports.ts'
 
-export interface PeerParts {
+export interface PeerDeps {
   /** True for a request that another node has sealed. Throws HOP_REFUSED for a forged seal. */
   readonly isFromPeer: (request: IncomingMessage) => boolean
   /** Reports about the sessions that this node holds. */
@@ -38,7 +38,7 @@ export function peerRoutes({
   examination,
   gossip,
   stopping,
-}: PeerParts): Router {
+}: PeerDeps): Router {
   const router = new Router({ prefix: '/peer/v1' })
   router.use(async (ctx, next) => {
     if (!isFromPeer(ctx.req)) throw new AtelierError('NOT_FOUND')

@@ -8,7 +8,7 @@ const GATHER_MS = 200
  * returned function is called. The session's row does not change then. Checks the sessions at most five
  * times a second.
  */
-export function watchReachable(parts: {
+export function watchReachable(deps: {
   readonly news: NodeNews
   readonly sessions: () => readonly Session[]
   readonly isReachable: (session: Session) => boolean
@@ -16,7 +16,7 @@ export function watchReachable(parts: {
   readonly maintenanceOf?: (session: Session) => string | undefined
   readonly changed: (session: Session) => void
 }): () => void {
-  const { news, sessions, isReachable, maintenanceOf, changed } = parts
+  const { news, sessions, isReachable, maintenanceOf, changed } = deps
   const troubleOf = (each: Session) => (isReachable(each) ? maintenanceOf?.(each) : 'unreachable')
   const troubles = (all: readonly Session[]) =>
     new Map(all.map((each) => [each.id, troubleOf(each)]))

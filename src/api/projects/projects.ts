@@ -17,7 +17,7 @@ const REST_MS = 5 * 60_000
  * home directory.
  */
 export class Projects {
-  readonly #parts
+  readonly #deps
   readonly #script: string
   readonly #now: () => number
   readonly #known = new Map<
@@ -26,16 +26,16 @@ export class Projects {
   >()
 
   /** `runAs` returns the output so far when its time is over. `now` is a monotonic clock in ms. */
-  constructor(parts: {
+  constructor(deps: {
     runAs: RunAs
     homeOf: (user: string) => Promise<string>
     teamsDirectory?: string | undefined
     log: Log
     now?: () => number
   }) {
-    this.#parts = parts
-    this.#script = projectsScript(parts.teamsDirectory)
-    this.#now = parts.now ?? (() => performance.now())
+    this.#deps = deps
+    this.#script = projectsScript(deps.teamsDirectory)
+    this.#now = deps.now ?? (() => performance.now())
   }
 
   /**
@@ -61,10 +61,9 @@ export class Projects {
   }
 
   async #look(user: string): Promise<FoundProjects> {
-    const home = await this.#parts.homeOf(user)
-    const found = parseProjects(await this.#parts.runAs(user, this.#script), home)
-    if (!found.complete)
-      this.#parts.log.warn({ user }, 'the home directory did not respond in time')
+    const home = await this.#deps.homeOf(user)
+    const found = parseProjects(await this.#deps.runAs(user, this.#script), home)
+    if (!found.complete) this.#deps.log.warn({ user }, 'the home directory did not respond in time')
     return found
   }
 }

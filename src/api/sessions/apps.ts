@@ -6,7 +6,7 @@ import type { Api } from '../api.ts'
 import { PICTURE_ANSWER, pictureAt } from '../site/picture.ts'
 import { appAnswer, appJson } from './app-json.ts'
 
-export interface AppParts {
+export interface AppDeps {
   readonly apps: () => AppTables
   readonly userLimits: Pick<Limits, 'of'>
 }
@@ -32,7 +32,7 @@ const getIcon = {
   answers: { 200: PICTURE_ANSWER },
 } as const
 
-export function appRoutes(api: Api, { apps, userLimits }: AppParts): void {
+export function appRoutes(api: Api, { apps, userLimits }: AppDeps): void {
   api.add('read', listApps, async ({ user }) => {
     const { ssh } = await userLimits.of(user)
     const offered = [...apps()].filter(([, table]) => ssh !== false || !isSshOnly(table))

@@ -79,7 +79,7 @@ export const clusterAnswer = z
   })
   .meta({ id: 'ClusterChoice', description: 'What you can choose in a Launcher cluster.' })
 
-export interface ClusterChoiceParts {
+export interface ClusterChoiceDeps {
   readonly launcher: Pick<LauncherClusters, 'as' | 'status'>
   readonly userLimits: Pick<Limits, 'of'>
   readonly profiles: Pick<Profiles, 'list'>
@@ -94,7 +94,7 @@ export interface ClusterChoiceParts {
 export async function clustersFor(
   user: string,
   what: 'sessions' | 'jobs',
-  { launcher, userLimits, profiles, externalClusters, gpuPool }: ClusterChoiceParts,
+  { launcher, userLimits, profiles, externalClusters, gpuPool }: ClusterChoiceDeps,
 ): Promise<readonly ClusterChoice[]> {
   const [{ clusters }, limits, offered] = await Promise.all([
     launcher.status(),
@@ -141,10 +141,10 @@ export async function checkChoice(
   user: string,
   what: 'sessions' | 'jobs',
   wanted: { readonly cluster: string | null; readonly options: ResourceOptions | null },
-  parts: ClusterChoiceParts,
+  deps: ClusterChoiceDeps,
 ): Promise<void> {
   const { cluster: name, options } = wanted
-  const clusters = await clustersFor(user, what, parts).catch(() => undefined)
+  const clusters = await clustersFor(user, what, deps).catch(() => undefined)
   if (clusters === undefined) return
   const cluster = clusters.find((each) => (name === null ? each.isDefault : each.name === name))
   if (cluster === undefined) {
@@ -161,7 +161,7 @@ export async function checkChoice(
 }
 
 /** `GET /session-choices`: where the user can start a session, and with which resources. */
-export function sessionChoiceRoutes(api: Api, parts: ClusterChoiceParts): void {
+export function sessionChoiceRoutes(api: Api, deps: ClusterChoiceDeps): void {
   api.add(
     'read',
     {
@@ -178,7 +178,7 @@ export function sessionChoiceRoutes(api: Api, parts: ClusterChoiceParts): void {
       },
     },
     async ({ user }) => {
-      return { status: 200, body: { clusters: await clustersFor(user, 'sessions', parts) } }
+      return { status: 200, body: { clusters: await clustersFor(user, 'sessions', deps) } }
     },
   )
 }

@@ -75,15 +75,15 @@ const UNFINISHED = ['Pending', 'Running', 'Suspended'] as const
  * all jobs of an external cluster, so each node asks its own.
  */
 export class ClusterOutlook {
-  readonly #parts
+  readonly #deps
   readonly #clusters = new Map<string | null, KnownCluster>()
   readonly #reading = new Map<string | null, Promise<void>>()
 
-  constructor(parts: {
+  constructor(deps: {
     readonly launcher: Pick<LauncherClusters, 'find' | 'get'>
     readonly externalClusters: Pick<ExternalClusters, 'has'>
   }) {
-    this.#parts = parts
+    this.#deps = deps
   }
 
   /** Returns the last known outlook, without waiting. */
@@ -107,7 +107,7 @@ export class ClusterOutlook {
     const names = new Set(work.map(({ cluster }) => cluster))
     // Atelier's own servers start everything at once.
     const stale = [...names].filter(
-      (name) => this.#parts.externalClusters.has(name) && !this.#isFresh(name, work),
+      (name) => this.#deps.externalClusters.has(name) && !this.#isFresh(name, work),
     )
     if (stale.length === 0) return
     const limit = new AbortController()
@@ -135,7 +135,7 @@ export class ClusterOutlook {
 
   async #read(cluster: string | null, work: readonly ClusterWork[]): Promise<void> {
     const query = { statuses: UNFINISHED, ...(cluster !== null && { cluster }) }
-    const found = await this.#parts.launcher.find(query).catch(() => undefined)
+    const found = await this.#deps.launcher.find(query).catch(() => undefined)
     // Without an answer, the last known outlook is better than none.
     if (found === undefined || found.unavailable.length > 0) return
     this.#keep(cluster, found.jobs)
@@ -146,7 +146,7 @@ export class ClusterOutlook {
       .filter((id) => !listed.has(id))
       .slice(0, MOST_UNLISTED)
     const others = await Promise.all(
-      unlisted.map((id) => this.#parts.launcher.get(id).catch(() => undefined)),
+      unlisted.map((id) => this.#deps.launcher.get(id).catch(() => undefined)),
     )
     this.#keep(cluster, [...found.jobs, ...others.filter((job) => job !== undefined)])
   }

@@ -3,7 +3,7 @@ import type { Ides } from '../../ides/ides.ts'
 import { IDE_NAMES } from '../../config/ide-names.ts'
 import type { Api } from '../api.ts'
 
-export interface IdeParts {
+export interface IdeDeps {
   readonly ides: Pick<Ides, 'list' | 'linkProblem'>
 }
 
@@ -31,7 +31,7 @@ const listAnswer = idesAnswer.extend({
 })
 
 /** Lists the IDEs and the progress of their installation. */
-export function ideRoutes(api: Api, { ides }: IdeParts): void {
+export function ideRoutes(api: Api, { ides }: IdeDeps): void {
   api.add(
     'read',
     {

@@ -4,7 +4,7 @@ import type { Api } from '../api.ts'
 import { dateOrNull } from '../request-fields.ts'
 import { sessionAnswer, type SessionExtras, sessionJson } from './session-json.ts'
 
-export interface KeepParts {
+export interface KeepDeps {
   readonly sessions: Sessions
   readonly extras: SessionExtras
 }
@@ -27,7 +27,7 @@ const keepSession = {
 } as const
 
 /** `PUT /sessions/:id/keep`: keeps a session until a given time, regardless of its limits. */
-export function keepRoutes(api: Api, { sessions, extras }: KeepParts): void {
+export function keepRoutes(api: Api, { sessions, extras }: KeepDeps): void {
   api.add('sessions', keepSession, async ({ user, params, body }) => {
     const kept = await sessions.keepSession(user, params.id, body.until)
     return { status: 200, body: sessionJson(kept, extras) }

@@ -32,7 +32,7 @@ const limitsAnswer = z
 
 export type LimitsJson = DeepReadonly<z.input<typeof limitsAnswer>>
 
-export interface UserLimitParts {
+export interface UserLimitDeps {
   readonly userLimits: Pick<Limits, 'of' | 'idleLimitsOf'>
   readonly sessions: Pick<Sessions, 'listSessions'>
 }
@@ -46,7 +46,7 @@ const getLimits = {
 } as const
 
 /** `GET /limits`: the user's limits and current use. */
-export function limitRoutes(api: Api, { userLimits, sessions }: UserLimitParts): void {
+export function limitRoutes(api: Api, { userLimits, sessions }: UserLimitDeps): void {
   api.add('read', getLimits, async ({ user }) => {
     const limits = await userLimits.of(user)
     const { cpus, memoryBytes, processes, openFiles, nice, ides } = limits

@@ -8,7 +8,7 @@ import type { Api, StreamOf } from '../api.ts'
 
 const JOB_POLL_MS = 100
 
-export interface OutputParts {
+export interface OutputDeps {
   readonly sessions: Sessions
   readonly sessionCache: Pick<SessionCache, 'get'>
   readonly launcher: Pick<Launcher, 'output'>
@@ -32,17 +32,17 @@ const followOutput = {
 } as const
 
 /** `GET /sessions/{id}/output`: follows the output of a session's IDE from its first line. */
-export function outputRoutes(api: Api, parts: OutputParts): void {
+export function outputRoutes(api: Api, deps: OutputDeps): void {
   api.addStream('read', followOutput, async ({ user, params }) => {
-    const { id } = await parts.sessions.findSession(user, params.id)
-    return (stream) => void follow(stream, id, parts)
+    const { id } = await deps.sessions.findSession(user, params.id)
+    return (stream) => void follow(stream, id, deps)
   })
 }
 
 async function follow(
   stream: StreamOf<typeof followOutput>,
   sessionId: string,
-  { sessionCache, launcher, scrub, stopping }: OutputParts,
+  { sessionCache, launcher, scrub, stopping }: OutputDeps,
 ): Promise<void> {
   try {
     const signal = AbortSignal.any([stream.signal, stopping])

@@ -16,7 +16,7 @@ import type { WebAppPorts } from '../../sessions/web-apps/web-app-ports.ts'
 import { textOrNull } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 
-export interface PortParts {
+export interface PortDeps {
   readonly sessions: Pick<Sessions, 'findSession' | 'shareApp' | 'allSessions'>
   readonly ports: Pick<WebAppPorts, 'list'>
   readonly sharing: Pick<AppSharing, 'allowed' | 'isOpenTo' | 'requireAllowed'>
@@ -142,8 +142,8 @@ const listSharedApps = {
 } as const
 
 /** Lists the ports of a session, and opens and closes web apps for other users. */
-export function portRoutes(api: Api, parts: PortParts): void {
-  const { sessions, ports, sharing, accounts, clientOf, appDomain } = parts
+export function portRoutes(api: Api, deps: PortDeps): void {
+  const { sessions, ports, sharing, accounts, clientOf, appDomain } = deps
   const browserOf = (request: IncomingMessage): BrowserAddress => ({
     scheme: clientOf(request).scheme,
     host: request.headers.host,

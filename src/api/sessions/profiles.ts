@@ -3,7 +3,7 @@ import type { Profiles } from '../../sessions/grants.ts'
 import type { Api } from '../api.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'
 
-export interface ProfileParts {
+export interface ProfileDeps {
   readonly profiles: Pick<Profiles, 'list'>
 }
 
@@ -22,7 +22,7 @@ const profileAnswer = z
   })
 
 /** `GET /profiles`: the resource profiles that the user can choose; the first is the default. */
-export function profileRoutes(api: Api, { profiles }: ProfileParts): void {
+export function profileRoutes(api: Api, { profiles }: ProfileDeps): void {
   api.add(
     'read',
     {

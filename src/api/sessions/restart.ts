@@ -3,7 +3,7 @@ import { AtelierError } from '../../errors.ts'
 import { isFinal } from '../../sessions/session.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'
-import { checkChoice, type ClusterChoiceParts } from './cluster-choices.ts'
+import { checkChoice, type ClusterChoiceDeps } from './cluster-choices.ts'
 import {
   etagOf,
   etagsHeader,
@@ -13,7 +13,7 @@ import {
   sessionJson,
 } from './session-json.ts'
 
-export interface RestartParts extends ClusterChoiceParts {
+export interface RestartDeps extends ClusterChoiceDeps {
   readonly sessions: Pick<Sessions, 'findSession' | 'restartSession' | 'moveSession'>
   readonly extras: SessionExtras
 }
@@ -70,13 +70,13 @@ const moveSession = {
 } as const
 
 /** Routes that start a session again: after its end, or on another node before a maintenance. */
-export function restartRoutes(api: Api, parts: RestartParts): void {
-  const { sessions, extras } = parts
+export function restartRoutes(api: Api, deps: RestartDeps): void {
+  const { sessions, extras } = deps
   api.add('sessions', restartSession, async ({ user, origin, params, headers }) => {
     const only = preconditionOf(headers['if-match'])
     const { state, cluster, options } = await sessions.findSession(user, params.id)
     if (isFinal(state) && (cluster !== null || options !== null)) {
-      await checkChoice(user, 'sessions', { cluster, options }, parts)
+      await checkChoice(user, 'sessions', { cluster, options }, deps)
     }
     const session = await sessions.restartSession(user, params.id, only, origin)
     const body = sessionJson(session, extras)

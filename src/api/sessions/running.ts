@@ -5,7 +5,7 @@ import type { Usage } from '../../sessions/usage.ts'
 import { textList } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 
-export interface RunningParts {
+export interface RunningDeps {
   readonly sessions: Pick<Sessions, 'findSession'>
   readonly jobs: Pick<SessionJobs, 'running'>
   readonly usage: Pick<Usage, 'of'>
@@ -35,7 +35,7 @@ const getRunning = {
 } as const
 
 /** `GET /sessions/:id/running`: tells what runs in a session, before its owner stops it. */
-export function runningRoutes(api: Api, { sessions, jobs, usage }: RunningParts): void {
+export function runningRoutes(api: Api, { sessions, jobs, usage }: RunningDeps): void {
   api.add('read', getRunning, async ({ user, params }) => {
     const session = await sessions.findSession(user, params.id)
     const notebooks = await jobs.running(session, new AbortController().signal)

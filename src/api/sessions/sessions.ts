@@ -15,7 +15,7 @@ import {
   querySearch,
   queryUser,
 } from '../request-fields.ts'
-import { checkChoice, type ClusterChoiceParts } from './cluster-choices.ts'
+import { checkChoice, type ClusterChoiceDeps } from './cluster-choices.ts'
 import {
   amongAll,
   askedUsers,
@@ -37,7 +37,7 @@ import {
   preconditionOf,
 } from './session-json.ts'
 
-export interface SessionParts extends ClusterChoiceParts {
+export interface SessionDeps extends ClusterChoiceDeps {
   readonly sessions: Sessions
   readonly extras: SessionExtras
   readonly clientOf: (request: IncomingMessage) => { readonly scheme: string }
@@ -162,8 +162,8 @@ const stopSession = {
   },
 } as const
 
-export function sessionRoutes(api: Api, parts: SessionParts): void {
-  const { sessions, extras } = parts
+export function sessionRoutes(api: Api, deps: SessionDeps): void {
+  const { sessions, extras } = deps
   const shown = (session: Session) => ({
     headers: { ETag: etagOf(session) },
     body: sessionJson(session, extras),
@@ -194,9 +194,9 @@ export function sessionRoutes(api: Api, parts: SessionParts): void {
       key === undefined ? undefined : { key, fingerprint: fingerprintOf(ctx.request.body) }
     // Most sessions choose nothing, and must not wait for the Launcher.
     if (body.cluster !== null || body.options !== null) {
-      await checkChoice(user, 'sessions', body, parts)
+      await checkChoice(user, 'sessions', body, deps)
     }
-    const address = `${parts.clientOf(ctx.req).scheme}://${ctx.host}`
+    const address = `${deps.clientOf(ctx.req).scheme}://${ctx.host}`
     const { session, replayed } = await sessions.startSession(
       user,
       { ...body, origin, address },

@@ -7,7 +7,7 @@ import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'
 import { sessionAnswer, type SessionExtras, sessionJson } from './session-json.ts'
 
-export interface SshHostParts {
+export interface SshHostDeps {
   readonly sessions: Pick<Sessions, 'listSessions' | 'lookUp'>
   readonly userLimits: Pick<Limits, 'of'>
   readonly extras: SessionExtras
@@ -25,7 +25,7 @@ const getSshHost = {
   answers: { 200: { description: 'The session.', body: sessionAnswer } },
 } as const
 
-export function sshHostRoutes(api: Api, { sessions, userLimits, extras }: SshHostParts): void {
+export function sshHostRoutes(api: Api, { sessions, userLimits, extras }: SshHostDeps): void {
   api.add('ssh', getSshHost, async ({ user, params: { name } }) => {
     requireSsh(await userLimits.of(user))
     const find = () =>

@@ -5,7 +5,7 @@ import { optionalText, textList, trueOrMissing } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 import { queryFlag } from '../request-fields.ts'
 
-export interface VersionParts {
+export interface VersionDeps {
   readonly versions: Pick<Versions, 'list' | 'addKernel'>
 }
 
@@ -61,7 +61,7 @@ const addKernel = {
  * `GET /versions`: the Python and R versions that the user can choose. `rescan=true` searches
  * again. `POST /versions/kernel` adds ipykernel to a Python.
  */
-export function versionRoutes(api: Api, { versions }: VersionParts): void {
+export function versionRoutes(api: Api, { versions }: VersionDeps): void {
   api.add('sessions', addKernel, async ({ user, body }) => ({
     status: 200,
     body: versionJson(await versions.addKernel(user, body.id)),

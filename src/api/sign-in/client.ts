@@ -5,7 +5,7 @@ import { CLIENT_DAYS, CLIENT_SCOPES } from '../../auth/api-token.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
 import { createTokenBody } from './token-json.ts'
-import type { TokenParts } from './tokens.ts'
+import type { TokenDeps } from './tokens.ts'
 
 const CLIENT = new URL('../../client.js', import.meta.url)
 
@@ -51,7 +51,7 @@ const revokeOwnToken = {
 /** Routes that give users the client for their own computers, and sign it in and out. */
 export function clientRoutes(
   api: Api,
-  { apiTokens, version }: TokenParts & { readonly version: string },
+  { apiTokens, version }: TokenDeps & { readonly version: string },
 ): void {
   api.addOpen(getClient, async () => {
     const head = `#!/usr/bin/env node\nconst ATELIER_VERSION = ${JSON.stringify(version)};\n`

@@ -3,7 +3,7 @@ import { FailureLimit, RateLimit } from '../rate-limit.ts'
 import type { Log } from '../../log.ts'
 import type { Tally } from '../../system/tally.ts'
 
-interface FailureParts {
+interface FailureDeps {
   /** Returns the allowed failures per minute of each client. Read on every request. */
   readonly perMinute: () => number
   readonly clientOf: (request: IncomingMessage) => { readonly address: string }
@@ -13,7 +13,7 @@ interface FailureParts {
 }
 
 /** Creates the limits for wrong passwords and links. */
-export function signInFailures({ perMinute, clientOf, wrongSecrets, log }: FailureParts) {
+export function signInFailures({ perMinute, clientOf, wrongSecrets, log }: FailureDeps) {
   const failures = new FailureLimit({
     limit: new RateLimit({ perMinute }),
     clientOf,
@@ -33,7 +33,7 @@ export function signInFailures({ perMinute, clientOf, wrongSecrets, log }: Failu
  * Creates the limit for invalid API tokens. They count separately, so that a program with an expired token does not block
  * sign-ins from the same address.
  */
-export function tokenFailures({ perMinute, clientOf, wrongSecrets, log }: FailureParts) {
+export function tokenFailures({ perMinute, clientOf, wrongSecrets, log }: FailureDeps) {
   return new FailureLimit({
     limit: new RateLimit({ perMinute }),
     clientOf,

@@ -7,7 +7,7 @@ import { reachOf } from '../others.ts'
 import { meAnswer } from './me-json.ts'
 import { type SignInWays, withProvider } from './sign-in-ways.ts'
 
-export interface MeParts {
+export interface MeDeps {
   readonly host: string
   readonly live: Pick<LiveConfig, 'config'>
   readonly version: string
@@ -21,7 +21,7 @@ const homeAnswer = z.object({
 })
 
 /** Returns the signed-in user with role and sign-in method, and the server; and the user's home directory. */
-export function meRoutes(api: Api, { host, live, version, ways, accounts, homeOf }: MeParts): void {
+export function meRoutes(api: Api, { host, live, version, ways, accounts, homeOf }: MeDeps): void {
   api.add(
     'read',
     {

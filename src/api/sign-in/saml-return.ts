@@ -4,7 +4,7 @@ import { bodyParser } from '@koa/bodyparser'
 import type { Context, Middleware } from 'koa'
 import { z } from 'zod'
 import { MOST_RESPONSE_BYTES, TOO_LARGE } from '../../auth/saml/response.ts'
-import type { PageParts } from '../pages.ts'
+import type { PageDeps } from '../pages.ts'
 import type { SignInWays } from './sign-in-ways.ts'
 
 /** What the sign-in page finds in its element `<meta name="saml-return">`, as JSON. */
@@ -25,10 +25,10 @@ const form = z.object({
  * it changes nothing: it gets the sign-in page with the response in it. The page sends the response to the API, and only
  * that request has the cookie of the attempt, which browsers leave out when another site posts.
  */
-export function samlReturn(parts: PageParts & { readonly ways: () => SignInWays }): Middleware {
+export function samlReturn(deps: PageDeps & { readonly ways: () => SignInWays }): Middleware {
   return async (ctx, next) => {
     const isOurs = ctx.method === 'POST' && ctx.path === '/sign-in'
-    if (!isOurs || parts.ways().method !== 'saml') return next()
+    if (!isOurs || deps.ways().method !== 'saml') return next()
     const returned = await returnIn(ctx)
     ctx.set('Cache-Control', 'no-store')
     if ('response' in returned && isUnasked(returned)) {
@@ -36,7 +36,7 @@ export function samlReturn(parts: PageParts & { readonly ways: () => SignInWays 
       ctx.status = 303
       return ctx.redirect('/sign-in')
     }
-    const page = await readFile(join(parts.webDirectory, 'index.html'), 'utf8')
+    const page = await readFile(join(deps.webDirectory, 'index.html'), 'utf8')
     const content = encodeURIComponent(JSON.stringify(returned))
     ctx.type = 'html'
     ctx.body = page.replace('</head>', `<meta name="saml-return" content="${content}" /></head>`)

@@ -8,9 +8,9 @@ import type { SignIns } from '../../auth/sign-ins.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
 import type { FailureLimit } from '../rate-limit.ts'
-import { arrivalOf, PROVIDER_SIGN_OUT, type SignInParts } from './sign-in-ways.ts'
+import { arrivalOf, PROVIDER_SIGN_OUT, type SignInDeps } from './sign-in-ways.ts'
 
-export interface OpenIdParts extends SignInParts {
+export interface OpenIdDeps extends SignInDeps {
   readonly openId: OpenIdSignIn
   readonly openIdSignOut: OpenIdSignOut
   readonly signIns: Pick<SignIns, 'visitor'>
@@ -79,8 +79,8 @@ export const SIGN_OUT_PATH = `/api/v1${PROVIDER_SIGN_OUT}`
 
 const EXPIRED = 'This sign-in has expired, or it began in another browser. Sign in again.'
 
-export function openIdRoutes(api: Api, parts: OpenIdParts): void {
-  const { openId, openIdSignOut, arrivals, signIns, ways, isSecure, log } = parts
+export function openIdRoutes(api: Api, deps: OpenIdDeps): void {
+  const { openId, openIdSignOut, arrivals, signIns, ways, isSecure, log } = deps
 
   const browserOf = ({ req }: Context) => {
     if (ways().method !== 'openid') throw new AtelierError('SIGN_IN_OTHERWISE')
@@ -134,7 +134,7 @@ export function openIdRoutes(api: Api, parts: OpenIdParts): void {
       }
       ctx.append('Set-Cookie', openId.clear(attempt, secure))
       try {
-        const proof = await countingFailure(ctx, 'openid', parts, () =>
+        const proof = await countingFailure(ctx, 'openid', deps, () =>
           openId.finish(attempt, query),
         )
         const { signIn: id, identity, sid, idToken } = proof
@@ -142,7 +142,7 @@ export function openIdRoutes(api: Api, parts: OpenIdParts): void {
         // Also for users without access, so that they can sign out there and use another account.
         const place = { secure, path: SIGN_OUT_PATH }
         ctx.append('Set-Cookie', await openIdSignOut.prepare({ id, user, sid, idToken }, place))
-        const arrival = arrivalOf(ctx.req, 'openid', parts)
+        const arrival = arrivalOf(ctx.req, 'openid', deps)
         ctx.append('Set-Cookie', await arrivals.fromProvider(proof, arrival))
         log.info({ user }, 'signed in at the identity provider')
         return { status: 204 }
@@ -157,15 +157,15 @@ export function openIdRoutes(api: Api, parts: OpenIdParts): void {
 export async function countingFailure<Proof>(
   ctx: Context,
   method: string,
-  parts: SignInParts & { readonly failures: FailureLimit },
+  deps: SignInDeps & { readonly failures: FailureLimit },
   finish: () => Promise<Proof>,
 ): Promise<Proof> {
   let refusal: unknown
-  const proven = await parts.failures.guard(ctx, async () => {
+  const proven = await deps.failures.guard(ctx, async () => {
     try {
       return await finish()
     } catch (error) {
-      parts.arrivals.refused(error, arrivalOf(ctx.req, method, parts))
+      deps.arrivals.refused(error, arrivalOf(ctx.req, method, deps))
       if (!(error instanceof AtelierError) || error.code !== 'SIGN_IN_FAILED') throw error
       refusal = error
       return undefined

@@ -8,10 +8,10 @@ import type { Api } from '../api.ts'
 import type { ApiForwarder } from '../middleware.ts'
 import type { FailureLimit } from '../rate-limit.ts'
 import { signInPrompt } from './sign-in-prompt.ts'
-import { arrivalOf, type SignInParts } from './sign-in-ways.ts'
+import { arrivalOf, type SignInDeps } from './sign-in-ways.ts'
 import { SIGNED_IN } from './sign-in.ts'
 
-export interface PasswordParts extends SignInParts {
+export interface PasswordDeps extends SignInDeps {
   readonly launcher: Pick<Launcher, 'authenticate' | 'answerPrompt'>
   readonly tickets: Pick<Tickets, 'isWanted' | 'keep'>
   /** The name of this node. */
@@ -55,8 +55,8 @@ const STEP_ANSWERS = {
 } as const
 
 /** Routes that sign in with the name and password of a system account, and with answers to PAM's further prompts. */
-export function passwordRoutes(api: Api, parts: PasswordParts): void {
-  const { launcher, clientOf } = parts
+export function passwordRoutes(api: Api, deps: PasswordDeps): void {
+  const { launcher, clientOf } = deps
 
   api.addOpen(
     {
@@ -79,9 +79,9 @@ export function passwordRoutes(api: Api, parts: PasswordParts): void {
     },
     ({ body, query, ctx }) => {
       const remoteHost = clientOf(ctx.req).address
-      const wish = parts.tickets.isWanted && { wantsTicket: true }
+      const wish = deps.tickets.isWanted && { wantsTicket: true }
       const ask = { ...body, remoteHost, converses: query.prompts === 'true', ...wish }
-      return respond(ctx, parts, body.user, () => launcher.authenticate(ask))
+      return respond(ctx, deps, body.user, () => launcher.authenticate(ask))
     },
   )
 
@@ -93,25 +93,25 @@ export function passwordRoutes(api: Api, parts: PasswordParts): void {
       summary: 'Continue a password sign-in, for example with a one-time code',
       query: { node: z.string().min(1).max(256).describe('From the last response.') },
       body: answerBody,
-      forward: atFirstNode(parts),
+      forward: atFirstNode(deps),
       errors: [...STEP_ERRORS, 'SIGN_IN_TIMED_OUT', 'NODE_UNREACHABLE'],
       answers: STEP_ANSWERS,
     },
-    ({ body, ctx }) => respond(ctx, parts, body.user, () => launcher.answerPrompt(body)),
+    ({ body, ctx }) => respond(ctx, deps, body.user, () => launcher.answerPrompt(body)),
   )
 }
 
 /** Runs a step of the sign-in of `name`, and returns the cookie or PAM's next prompt. */
 async function respond(
   ctx: Context,
-  parts: PasswordParts,
+  deps: PasswordDeps,
   name: string,
   run: () => Promise<SignInStep>,
 ) {
-  const { arrivals, clientOf, node, log } = parts
-  requirePam(parts)
-  const arrival = arrivalOf(ctx.req, 'pam', parts)
-  const step = await counted(ctx, parts, name, run).catch((error: unknown) => {
+  const { arrivals, clientOf, node, log } = deps
+  requirePam(deps)
+  const arrival = arrivalOf(ctx.req, 'pam', deps)
+  const step = await counted(ctx, deps, name, run).catch((error: unknown) => {
     arrivals.refused(error, arrival, name)
     throw error
   })
@@ -124,7 +124,7 @@ async function respond(
   }
   const { user, ticket } = step
   const cookie = await arrivals.asAccount(user, arrival)
-  if (ticket !== undefined) await parts.tickets.keep(user, Buffer.from(ticket, 'base64'))
+  if (ticket !== undefined) await deps.tickets.keep(user, Buffer.from(ticket, 'base64'))
   log.info({ user, address: clientOf(ctx.req).address }, 'signed in with a password')
   return { status: 204, headers: { 'Set-Cookie': cookie } } as const
 }
@@ -132,7 +132,7 @@ async function respond(
 /** Runs a step, and counts a wrong password or answer against the client's address and the account. */
 async function counted(
   ctx: Context,
-  { failures, accountFailures }: PasswordParts,
+  { failures, accountFailures }: PasswordDeps,
   name: string,
   run: () => Promise<SignInStep>,
 ): Promise<SignInStep> {
@@ -151,10 +151,10 @@ async function counted(
 }
 
 /** Forwards an answer to the node at which the sign-in began, because PAM waits in the Launcher of that node. */
-function atFirstNode(parts: PasswordParts): Middleware {
-  const { node: own, apiForwarder, isFromPeer } = parts
+function atFirstNode(deps: PasswordDeps): Middleware {
+  const { node: own, apiForwarder, isFromPeer } = deps
   return async (ctx, next) => {
-    requirePam(parts)
+    requirePam(deps)
     const { node } = ctx.query
     if (typeof node !== 'string' || node === own || isFromPeer(ctx.req)) return next()
     try {
@@ -166,6 +166,6 @@ function atFirstNode(parts: PasswordParts): Middleware {
   }
 }
 
-function requirePam({ ways }: PasswordParts): void {
+function requirePam({ ways }: PasswordDeps): void {
   if (ways().method !== 'pam') throw new AtelierError('SIGN_IN_OTHERWISE')
 }

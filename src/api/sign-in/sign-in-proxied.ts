@@ -2,17 +2,17 @@ import type { IncomingMessage } from 'node:http'
 import type { ProxiedUser } from '../../auth/clients.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
-import { arrivalOf, type SignInParts } from './sign-in-ways.ts'
+import { arrivalOf, type SignInDeps } from './sign-in-ways.ts'
 import { SIGNED_IN } from './sign-in.ts'
 
-export interface ProxiedParts extends SignInParts {
+export interface ProxiedDeps extends SignInDeps {
   /** Returns the user that a trusted proxy has authenticated. */
   readonly proxiedUser: (request: IncomingMessage) => ProxiedUser
 }
 
 /** `POST /sign-in/proxied`: signs in the user that the proxy names. */
-export function proxiedRoutes(api: Api, parts: ProxiedParts): void {
-  const { arrivals, proxiedUser, ways, log } = parts
+export function proxiedRoutes(api: Api, deps: ProxiedDeps): void {
+  const { arrivals, proxiedUser, ways, log } = deps
 
   api.addOpen(
     {
@@ -36,7 +36,7 @@ export function proxiedRoutes(api: Api, parts: ProxiedParts): void {
         log.warn({ reason: proxied.kind }, 'the authenticating proxy sent no valid user name')
         throw proxied.kind === 'none' ? nobody() : contradiction()
       }
-      const cookie = await arrivals.asAccount(proxied.user, arrivalOf(ctx.req, 'proxied', parts))
+      const cookie = await arrivals.asAccount(proxied.user, arrivalOf(ctx.req, 'proxied', deps))
       log.info({ user: proxied.user }, 'signed in through the authenticating proxy')
       return { status: 204, headers: { 'Set-Cookie': cookie } }
     },

@@ -11,9 +11,9 @@ import type { Api } from '../api.ts'
 import { unreadableBody } from '../middleware.ts'
 import type { FailureLimit } from '../rate-limit.ts'
 import { addressOf, BEGINNING, countingFailure, FINISHING } from './sign-in-openid.ts'
-import { arrivalOf, type SignInParts } from './sign-in-ways.ts'
+import { arrivalOf, type SignInDeps } from './sign-in-ways.ts'
 
-export interface SamlParts extends SignInParts {
+export interface SamlDeps extends SignInDeps {
   readonly saml: SamlSignIn
   readonly signIns: Pick<SignIns, 'visitor'>
 }
@@ -59,8 +59,8 @@ const readJson = bodyParser({
 })
 const finishBody = z.strictObject({ state: z.string(), response: z.string() })
 
-export function samlRoutes(api: Api, parts: SamlParts & { readonly failures: FailureLimit }): void {
-  const { saml, arrivals, signIns, ways, isSecure, log } = parts
+export function samlRoutes(api: Api, deps: SamlDeps & { readonly failures: FailureLimit }): void {
+  const { saml, arrivals, signIns, ways, isSecure, log } = deps
 
   const browserOf = ({ req }: Context) => {
     if (ways().method !== 'saml') throw new AtelierError('SIGN_IN_OTHERWISE')
@@ -100,8 +100,8 @@ export function samlRoutes(api: Api, parts: SamlParts & { readonly failures: Fai
     }
     ctx.append('Set-Cookie', saml.clear(attempt, browser.secure))
     const prove = () => saml.finish(attempt, body.response)
-    const proof = await countingFailure(ctx, 'saml', parts, prove).catch(logged)
-    const arrival = arrivalOf(ctx.req, 'saml', parts)
+    const proof = await countingFailure(ctx, 'saml', deps, prove).catch(logged)
+    const arrival = arrivalOf(ctx.req, 'saml', deps)
     ctx.append('Set-Cookie', await arrivals.fromProvider(proof, arrival).catch(logged))
     log.info({ user: proof.identity.user }, 'signed in at the identity provider')
     return { status: 204 }

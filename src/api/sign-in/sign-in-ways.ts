@@ -31,7 +31,7 @@ export function withProvider(ways: SignInWays): SignInWays {
   return { ...ways, signOutUrl: `/api/v1${PROVIDER_SIGN_OUT}` }
 }
 
-export interface SignInParts {
+export interface SignInDeps {
   readonly arrivals: Pick<Arrivals, 'asAccount' | 'fromProvider' | 'refused'>
   readonly ways: () => SignInWays
   readonly isSecure: (request: IncomingMessage) => boolean
@@ -40,6 +40,6 @@ export interface SignInParts {
 }
 
 /** Describes a request that signs in by this method. */
-export function arrivalOf(request: IncomingMessage, method: string, parts: SignInParts): Arrival {
-  return { method, address: parts.clientOf(request).address, secure: parts.isSecure(request) }
+export function arrivalOf(request: IncomingMessage, method: string, deps: SignInDeps): Arrival {
+  return { method, address: deps.clientOf(request).address, secure: deps.isSecure(request) }
 }

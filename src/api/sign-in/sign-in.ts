@@ -4,12 +4,12 @@ import { AtelierError, ERRORS } from '../../errors.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import type { Api } from '../api.ts'
 import type { FailureLimit } from '../rate-limit.ts'
-import { type OpenIdParts, openIdRoutes } from './sign-in-openid.ts'
+import { type OpenIdDeps, openIdRoutes } from './sign-in-openid.ts'
 import { arrivalOf, waysAnswer, withProvider } from './sign-in-ways.ts'
 import { openIdSignOutRoutes } from './sign-out-openid.ts'
 
 /** Dependencies of sign-in with a link, and at an identity provider. */
-export interface LinkParts extends Omit<OpenIdParts, 'failures'> {
+export interface LinkDeps extends Omit<OpenIdDeps, 'failures'> {
   readonly signInLinks: { redeem(token: string): Promise<string | undefined> }
 }
 
@@ -24,8 +24,8 @@ export const SIGNED_IN = {
  * Routes for the sign-in method and for one-time links. Links work for users if the method is
  * `link`, and always for root.
  */
-export function signInRoutes(api: Api, parts: LinkParts & { failures: FailureLimit }): void {
-  const { arrivals, signInLinks, ways, failures } = parts
+export function signInRoutes(api: Api, deps: LinkDeps & { failures: FailureLimit }): void {
+  const { arrivals, signInLinks, ways, failures } = deps
 
   api.addOpen(
     {
@@ -58,7 +58,7 @@ export function signInRoutes(api: Api, parts: LinkParts & { failures: FailureLim
     },
     async ({ body, ctx }) => {
       const user = await failures.guard(ctx, () => signInLinks.redeem(body.token))
-      const arrival = arrivalOf(ctx.req, 'link', parts)
+      const arrival = arrivalOf(ctx.req, 'link', deps)
       if (user === undefined) {
         arrivals.refused(new AtelierError('SIGN_IN_LINK_INVALID'), arrival)
         throw invalidLink()
@@ -68,8 +68,8 @@ export function signInRoutes(api: Api, parts: LinkParts & { failures: FailureLim
       return { status: 204, headers: { 'Set-Cookie': cookie } }
     },
   )
-  openIdRoutes(api, parts)
-  openIdSignOutRoutes(api, parts)
+  openIdRoutes(api, deps)
+  openIdSignOutRoutes(api, deps)
 }
 
 function invalidLink(): AtelierError {

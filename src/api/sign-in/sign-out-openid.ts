@@ -6,7 +6,7 @@ import { reasonOf } from '../../auth/openid/failures.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
 import { unreadableBody } from '../middleware.ts'
-import { addressOf, type OpenIdParts, SIGN_OUT_PATH } from './sign-in-openid.ts'
+import { addressOf, type OpenIdDeps, SIGN_OUT_PATH } from './sign-in-openid.ts'
 import { PROVIDER_SIGN_OUT } from './sign-in-ways.ts'
 
 /** nginx refuses a response whose headers exceed 4 kB, and an ID token with hundreds of groups is longer. */
@@ -48,8 +48,8 @@ const signOutByProvider = {
 } as const
 
 /** Routes that end a sign-in at the identity provider, and that let the provider end one here. */
-export function openIdSignOutRoutes(api: Api, parts: OpenIdParts): void {
-  const { openIdSignOut, ways, isSecure, audit, log } = parts
+export function openIdSignOutRoutes(api: Api, deps: OpenIdDeps): void {
+  const { openIdSignOut, ways, isSecure, audit, log } = deps
   const begin = (ctx: Context): void => {
     if (ways().method !== 'openid') throw new AtelierError('SIGN_IN_OTHERWISE')
     ctx.set('Cache-Control', 'no-store')

@@ -5,7 +5,7 @@ import type { SignIns } from '../../auth/sign-ins.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
 
-export interface SignOutParts {
+export interface SignOutDeps {
   readonly signIns: Pick<SignIns, 'clear' | 'signInOf' | 'signOut' | 'signOutEverywhere'>
   readonly isSecure: (request: IncomingMessage) => boolean
   readonly clientOf: (request: IncomingMessage) => { readonly address: string }
@@ -26,8 +26,8 @@ const UNWRITTEN =
   'You are signed out in this browser and on this server. The database is unavailable, so the other servers will sign you out when it responds again.'
 
 /** `POST /sign-out`: signs out one browser or all of them, on every node. */
-export function signOutRoutes(api: Api, parts: SignOutParts): void {
-  const { signIns, isSecure, clientOf, audit } = parts
+export function signOutRoutes(api: Api, deps: SignOutDeps): void {
+  const { signIns, isSecure, clientOf, audit } = deps
   api.addOpen(
     {
       id: 'signOut',

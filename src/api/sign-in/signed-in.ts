@@ -50,7 +50,7 @@ export interface SignedIn {
   usesPower?: ((owner: string | undefined) => void) | undefined
 }
 
-export interface SignedInParts {
+export interface SignedInDeps {
   readonly signIns: Pick<SignIns, 'visitor' | 'used' | 'follow' | 'renewal'>
   readonly apiTokens: Pick<ApiTokens, 'verify' | 'isRemembered' | 'follow'>
   readonly sessionTokens: Pick<SessionTokens, 'verify' | 'follow'>
@@ -73,16 +73,16 @@ type Follow = (end: () => void) => () => void
  * or, for a token, TOKEN_INVALID, ACCOUNT_REFUSED, TOO_MANY_REQUESTS after many failures from the
  * same client, or DATABASE_UNAVAILABLE.
  */
-export function signedIn(parts: SignedInParts): Middleware<SignedIn> {
+export function signedIn(deps: SignedInDeps): Middleware<SignedIn> {
   return async (ctx, next) => {
     ctx.set('Cache-Control', 'no-store')
-    if (isByToken(ctx.req)) await byToken(ctx, next, ctx.req.headers.authorization, parts)
-    else await byCookie(ctx, next, parts)
+    if (isByToken(ctx.req)) await byToken(ctx, next, ctx.req.headers.authorization, deps)
+    else await byCookie(ctx, next, deps)
   }
 }
 
-async function byCookie(ctx: Context, next: Next, parts: SignedInParts): Promise<void> {
-  const { signIns, isSecure } = parts
+async function byCookie(ctx: Context, next: Next, deps: SignedInDeps): Promise<void> {
+  const { signIns, isSecure } = deps
   const notSignedIn = () => refused(ctx, new AtelierError('NOT_SIGNED_IN'))
   const visitor = await signIns.visitor(ctx.req)
   if (visitor === undefined) throw notSignedIn()
@@ -90,7 +90,7 @@ async function byCookie(ctx: Context, next: Next, parts: SignedInParts): Promise
   if (isByPerson(ctx.req)) signIns.used(signIn)
   const cookie = await signIns.renewal(signIn, isSecure(ctx.req))
   if (cookie !== undefined) ctx.append('Set-Cookie', cookie)
-  const sender = parts.pageKeys.senderOf(ctx.req, user)
+  const sender = deps.pageKeys.senderOf(ctx.req, user)
   // A session's script could read a window that shows the response, but not a download.
   if (sender === 'navigation') ctx.set('Content-Disposition', 'attachment')
   const rights = rightsOf(role, sender !== 'other-page')
@@ -113,10 +113,10 @@ async function byToken(
   ctx: Context,
   next: Next,
   authorization: string,
-  parts: SignedInParts,
+  deps: SignedInDeps,
 ): Promise<void> {
-  const { signIns, accounts } = parts
-  const pass = await passOf(ctx, authorization, parts)
+  const { signIns, accounts } = deps
+  const pass = await passOf(ctx, authorization, deps)
   const { user, scopes, expiresAt, session } = pass
   ctx.state['token'] = { user, id: pass.id } satisfies SignedIn['token']
   const standing = await accounts.of(user)
@@ -154,8 +154,8 @@ interface Pass extends Omit<SignedIn, 'role' | 'mayUsePower'> {
 
 // Recently verified tokens are cheap to check, so they are exempt from the limit on failures of
 // their address.
-async function passOf(ctx: Context, authorization: string, parts: SignedInParts): Promise<Pass> {
-  const { apiTokens, sessionTokens, failures } = parts
+async function passOf(ctx: Context, authorization: string, deps: SignedInDeps): Promise<Pass> {
+  const { apiTokens, sessionTokens, failures } = deps
   const session = sessionTokens.verify(authorization)
   if (session !== undefined) {
     const { id, user } = session

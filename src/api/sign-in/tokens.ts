@@ -3,7 +3,7 @@ import type { ApiTokens } from '../../auth/api-tokens.ts'
 import type { Api } from '../api.ts'
 import { createdTokenAnswer, createTokenBody, tokenAnswer, tokenJson } from './token-json.ts'
 
-export interface TokenParts {
+export interface TokenDeps {
   readonly apiTokens: Pick<ApiTokens, 'listTokens' | 'createToken' | 'revokeToken'>
 }
 
@@ -46,7 +46,7 @@ const revokeToken = {
   answers: { 204: { description: 'The token was revoked.' } },
 } as const
 
-export function tokenRoutes(api: Api, { apiTokens }: TokenParts): void {
+export function tokenRoutes(api: Api, { apiTokens }: TokenDeps): void {
   api.add('admin', listTokens, async ({ user }) => {
     const items = await apiTokens.listTokens(user)
     return { status: 200, body: { items: items.map(tokenJson) } }

@@ -1,12 +1,12 @@
 import { z } from 'zod'
 import type { Terms } from '../../auth/terms.ts'
 import type { Config } from '../../config.ts'
-import { type AuditedParts, recordRequest } from '../admin/audited-requests.ts'
+import { type AuditedDeps, recordRequest } from '../admin/audited-requests.ts'
 import type { Api } from '../api.ts'
 import { PICTURE_ANSWER, pictureAt } from './picture.ts'
 import { siteAnswer, termsAnswer } from './site-json.ts'
 
-export interface SiteParts extends AuditedParts {
+export interface SiteDeps extends AuditedDeps {
   readonly live: { readonly config: Pick<Config, 'site'> }
   readonly terms: Terms
 }
@@ -48,8 +48,8 @@ const acceptTerms = {
 } as const
 
 /** Routes for the site's name, logo and terms of use. */
-export function siteRoutes(api: Api, parts: SiteParts): void {
-  const { live, terms } = parts
+export function siteRoutes(api: Api, deps: SiteDeps): void {
+  const { live, terms } = deps
   api.addOpen(getSite, () => {
     const { config } = live
     const { name, logo_file, colour, help_url, sign_in_text, terms: text } = config.site
@@ -73,7 +73,7 @@ export function siteRoutes(api: Api, parts: SiteParts): void {
 
   api.add('read', acceptTerms, async ({ user, origin, body: { version }, ctx }) => {
     if (await terms.accept(user, version, origin)) {
-      recordRequest(parts, ctx, { action: 'user.terms-accepted', user, details: { version } })
+      recordRequest(deps, ctx, { action: 'user.terms-accepted', user, details: { version } })
     }
     return { status: 204 }
   })

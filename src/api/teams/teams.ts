@@ -13,7 +13,7 @@ import type { SignedIn } from '../sign-in/signed-in.ts'
 import { adoptionAnswer, adoptionJson, role, teamAnswer, teamJson } from './team-json.ts'
 
 /** Dependencies of the routes for teams. */
-export interface TeamRouteParts {
+export interface TeamRouteDeps {
   readonly teams: Teams
   readonly directory: string | undefined
 }
@@ -129,7 +129,7 @@ const deleteTeam = {
 } as const
 
 /** Routes to create team folders and manage their members. */
-export function teamRoutes(api: Api, { teams, directory = '' }: TeamRouteParts): void {
+export function teamRoutes(api: Api, { teams, directory = '' }: TeamRouteDeps): void {
   const json = (found: { team: Team; role: TeamRole | null }) => teamJson(directory, found)
   const changed = async (request: SignedIn, team: string, event: AuditEvent) => {
     request.record?.({ user: request.user, details: { team }, ...event })

@@ -2,7 +2,7 @@ import { isFormerName } from '../../auth/users/user.ts'
 import { clusterOffers } from '../../launcher/cluster-offers.ts'
 
 /** Dependencies of the search for the files that a user leaves behind. */
-export interface LeftHomesParts {
+export interface LeftHomesDeps {
   /** The Launcher clusters, by name. */
   readonly clusters: Readonly<Record<string, { readonly type: string }>>
   /** Returns undefined if the account does not exist. */
@@ -14,19 +14,19 @@ export interface LeftHomesParts {
 const ADVICE = 'before another person gets this name'
 
 /** Returns a warning for each home or volume that the next person with this name would get. Never throws. */
-export async function leftHomes(user: string, parts: LeftHomesParts): Promise<readonly string[]> {
+export async function leftHomes(user: string, deps: LeftHomesDeps): Promise<readonly string[]> {
   if (isFormerName(user)) return []
-  const clusters = Object.entries(parts.clusters)
+  const clusters = Object.entries(deps.clusters)
   const withPods = clusters.filter(([, { type }]) => type === 'kubernetes').map(([name]) => name)
   const hasOnlyPods = withPods.length > 0 && withPods.length === clusters.length
   const warnings = await Promise.all([
-    hasOnlyPods ? [] : directoryWarning(user, parts),
-    ...withPods.map((cluster) => volumeWarnings(user, cluster, parts)),
+    hasOnlyPods ? [] : directoryWarning(user, deps),
+    ...withPods.map((cluster) => volumeWarnings(user, cluster, deps)),
   ])
   return warnings.flat()
 }
 
-async function directoryWarning(user: string, { homeOf }: LeftHomesParts): Promise<string> {
+async function directoryWarning(user: string, { homeOf }: LeftHomesDeps): Promise<string> {
   const home = await homeOf(user).catch(() => undefined)
   return home === undefined
     ? `Atelier cannot find the account ${user}. If its home directory still exists, move it away ${ADVICE}.`
@@ -36,7 +36,7 @@ async function directoryWarning(user: string, { homeOf }: LeftHomesParts): Promi
 async function volumeWarnings(
   user: string,
   cluster: string,
-  { offersOf }: LeftHomesParts,
+  { offersOf }: LeftHomesDeps,
 ): Promise<readonly string[]> {
   try {
     const { storage = [] } = clusterOffers.parse(await offersOf(user, cluster))

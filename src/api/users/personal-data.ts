@@ -5,10 +5,10 @@ import { AtelierError } from '../../errors.ts'
 import type { Teams } from '../../teams/teams.ts'
 import type { Api } from '../api.ts'
 import { leftHomes } from './left-homes.ts'
-import type { UserChangeParts } from './user-changes.ts'
+import type { UserChangeDeps } from './user-changes.ts'
 import { USER_PARAMS, workOf } from './users.ts'
 
-export interface PersonalDataParts extends UserChangeParts {
+export interface PersonalDataDeps extends UserChangeDeps {
   readonly personalData: PersonalData
   /** Returns whether Atelier has created this account, and so removes it. */
   readonly isAssigned?: ((name: string) => Promise<boolean>) | undefined
@@ -55,10 +55,10 @@ const eraseUser = {
 
 export function personalDataRoutes(
   api: Api,
-  parts: PersonalDataParts,
+  deps: PersonalDataDeps,
   teams: Pick<Teams, 'warningsWithout'>,
 ): void {
-  const { userAdministration, personalData, accounts } = parts
+  const { userAdministration, personalData, accounts } = deps
 
   api.add('admin', exportUser, async ({ params }) => {
     const { name } = await userAdministration.findUser(params.user)
@@ -77,14 +77,14 @@ export function personalDataRoutes(
       const message = `Erasing would end the lock of the administrator ${name}. First remove the account from the group of administrators.`
       throw new AtelierError('USER_HAS_ACCESS', message)
     }
-    const work = workOf(name, parts)
+    const work = workOf(name, deps)
     if (work.sessions.length + work.jobs.length > 0) throw new AtelierError('USER_HAS_WORK')
     const warnings = [
-      ...(await leftHomes(name, parts.homes)),
+      ...(await leftHomes(name, deps.homes)),
       ...(await teams.warningsWithout(name)),
     ]
-    const losesAccount = await parts.isAssigned?.(name)
-    const by = { actor: user, address: parts.clientOf(ctx.req).address }
+    const losesAccount = await deps.isAssigned?.(name)
+    const by = { actor: user, address: deps.clientOf(ctx.req).address }
     const pseudonym = await personalData.eraseUser(name, by)
     // The audit log records this request with its parameters.
     ctx['params'].user = pseudonym

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
-import { USER_PARAMS, type UserParts } from './users.ts'
+import { USER_PARAMS, type UserDeps } from './users.ts'
 
 const getSessionLog = {
   id: 'getSessionLog',
@@ -25,7 +25,7 @@ const getSessionLog = {
 } as const
 
 /** The route that shows administrators and roles why a session has failed. */
-export function sessionLogRoutes(api: Api, { sessions }: Pick<UserParts, 'sessions'>): void {
+export function sessionLogRoutes(api: Api, { sessions }: Pick<UserDeps, 'sessions'>): void {
   api.add('admin', getSessionLog, async ({ params: { user, id }, record }) => {
     const { state, name, reason, logTail } = await sessions.findSession(user, id)
     if (state !== 'Failed') {

@@ -9,15 +9,15 @@ import { textList } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 import { requireReach } from '../others.ts'
 import { stopJobFor, stopSessionFor } from '../stops.ts'
-import { leftHomes, type LeftHomesParts } from './left-homes.ts'
+import { leftHomes, type LeftHomesDeps } from './left-homes.ts'
 import { userDetailsAnswer } from './user-json.ts'
-import { detailsOf, USER_PARAMS, type UserParts, workOf } from './users.ts'
+import { detailsOf, USER_PARAMS, type UserDeps, workOf } from './users.ts'
 import { renameWarnings } from '../../auth/users/rename.ts'
 import type { LiveConfig } from '../../config/live-config.ts'
 
-export interface UserChangeParts extends UserParts {
+export interface UserChangeDeps extends UserDeps {
   readonly live: Pick<LiveConfig, 'config'>
-  readonly homes: LeftHomesParts
+  readonly homes: LeftHomesDeps
   readonly workbenchJobs: Pick<Jobs, 'stopJob'>
   readonly clientOf: (request: IncomingMessage) => { readonly address: string }
 }
@@ -142,13 +142,13 @@ const revokeUserToken = {
 /** Routes with which administrators end the access of users, and hand names over. */
 export function userChangeRoutes(
   api: Api,
-  parts: UserChangeParts,
+  deps: UserChangeDeps,
   teams: Pick<Teams, 'warningsWithout'>,
 ): void {
-  const { userAdministration: administration, apiTokens, sessions, workbenchJobs } = parts
+  const { userAdministration: administration, apiTokens, sessions, workbenchJobs } = deps
   const by = ({ user, ctx }: { readonly user: string; readonly ctx: Context }): Administrator => ({
     actor: user,
-    address: parts.clientOf(ctx.req).address,
+    address: deps.clientOf(ctx.req).address,
   })
 
   api.add('admin', lockUser, async (request) => {
@@ -156,27 +156,27 @@ export function userChangeRoutes(
     if (body?.stopWork === true) await requireReach({ ...request, right: 'stop' }, params.user)
     const user = await administration.lockUser(params.user, body?.reason ?? null, by(request))
     if (body?.stopWork === true) {
-      const work = workOf(user.name, parts)
+      const work = workOf(user.name, deps)
       for (const job of work.jobs) await stopJobFor(request, workbenchJobs, job, false)
       for (const each of work.sessions)
         await stopSessionFor(request, sessions, each, { force: false })
     }
-    return { status: 200, body: await detailsOf(user, parts) }
+    return { status: 200, body: await detailsOf(user, deps) }
   })
 
   api.add('admin', unlockUser, async (request) => {
     const user = await administration.unlockUser(request.params.user, by(request))
-    return { status: 200, body: await detailsOf(user, parts) }
+    return { status: 200, body: await detailsOf(user, deps) }
   })
 
   api.add('admin', rebindUser, async (request) => {
     const user = await administration.rebindUser(request.params.user, by(request))
-    return { status: 200, body: await detailsOf(user, parts) }
+    return { status: 200, body: await detailsOf(user, deps) }
   })
 
   api.add('admin', renameUser, async (request) => {
     const { params, body } = request
-    const work = workOf(params.user, parts)
+    const work = workOf(params.user, deps)
     if (!body.keepAccount && work.sessions.length + work.jobs.length > 0) {
       // The usual advice, a lock, would revoke the tokens that a rename keeps.
       const message = 'This user has sessions or jobs that have not ended. Stop them first.'
@@ -184,23 +184,23 @@ export function userChangeRoutes(
     }
     const how = body.keepAccount ? 'aliasUser' : 'renameUser'
     const user = await administration[how](params.user, body.to, by(request))
-    const warnings = renameWarnings(parts.live.config, params.user, user.name)
-    return { status: 200, body: { ...(await detailsOf(user, parts)), warnings } }
+    const warnings = renameWarnings(deps.live.config, params.user, user.name)
+    return { status: 200, body: { ...(await detailsOf(user, deps)), warnings } }
   })
 
   api.add('admin', releaseUser, async (request) => {
     const { params, body } = request
     const { name, lock } = await administration.findUser(params.user)
-    if (lock !== null && (await parts.accounts.isAdministrator(name))) {
+    if (lock !== null && (await deps.accounts.isAdministrator(name))) {
       const message = `A release would end the lock of the administrator ${name}. First remove the account from the group of administrators, or unlock it.`
       throw new AtelierError('USER_HAS_ACCESS', message)
     }
     // The database checks this again, but the user is signed out by then.
-    const work = workOf(params.user, parts)
+    const work = workOf(params.user, deps)
     if (work.sessions.length + work.jobs.length > 0) throw new AtelierError('USER_HAS_WORK')
     // First, because a release forgets the home and the groups that a provider has named.
     const warnings = [
-      ...(await leftHomes(params.user, parts.homes)),
+      ...(await leftHomes(params.user, deps.homes)),
       ...(await teams.warningsWithout(params.user)),
     ]
     const dataTo = await administration.releaseUser(params.user, body?.dataTo ?? null, by(request))

@@ -12,11 +12,11 @@ import { isFinal } from '../../sessions/session.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import { findGroups, nameService } from '../../system/accounts/accounts.ts'
 import type { Api } from '../api.ts'
-import { type Asking, reachedUsers, reachOf, type RoleParts } from '../others.ts'
+import { type Asking, reachedUsers, reachOf, type RoleDeps } from '../others.ts'
 import { tokenJson } from '../sign-in/token-json.ts'
 import { userAnswer, userDetailsAnswer, type UserDetailsJson, userJson } from './user-json.ts'
 
-export interface UserParts extends RoleParts {
+export interface UserDeps extends RoleDeps {
   readonly users: Pick<KnownUsers, 'readAll' | 'all' | 'get'>
   readonly accounts: Pick<UserAccess, 'judge' | 'isAdministrator' | 'accessEnd' | 'warningOf'>
   readonly userAdministration: UserAdministration
@@ -73,11 +73,11 @@ const getUser = {
   answers: { 200: { description: 'The user.', body: userDetailsAnswer } },
 } as const
 
-export function userRoutes(api: Api, parts: UserParts): void {
-  const { users, userAdministration } = parts
+export function userRoutes(api: Api, deps: UserDeps): void {
+  const { users, userAdministration } = deps
   // The reason of a lock is a note for those who may lift it.
   const shownTo = async (reader: Asking, user: User, how?: 'check') => {
-    const details = await detailsOf(user, parts, how)
+    const details = await detailsOf(user, deps, how)
     if (details.lock === null) return details
     const mayUnlock = await reachOf({ ...reader, right: 'lock' })?.has(user.name)
     return mayUnlock ? details : { ...details, lock: { ...details.lock, reason: null } }
@@ -134,7 +134,7 @@ async function membersOf(group: string, users: readonly User[], enough: number):
 }
 
 /** Returns the sessions and jobs of a user that have not ended. */
-export function workOf(name: string, { sessions, runningJobs }: UserParts) {
+export function workOf(name: string, { sessions, runningJobs }: UserDeps) {
   return {
     sessions: sessions.listSessions(name).filter(({ state }) => !isFinal(state)),
     jobs: runningJobs.all().filter(({ user }) => user === name),
@@ -144,15 +144,15 @@ export function workOf(name: string, { sessions, runningJobs }: UserParts) {
 /** Collects all about a user. `how` says how old the account may be. */
 export async function detailsOf(
   user: User,
-  parts: UserParts,
+  deps: UserDeps,
   how: 'check' | 'lookUpNow' = 'lookUpNow',
 ): Promise<UserDetailsJson> {
-  const { accounts, claims, apiTokens } = parts
-  const { sessions, jobs } = workOf(user.name, parts)
+  const { accounts, claims, apiTokens } = deps
+  const { sessions, jobs } = workOf(user.name, deps)
   const standing = await accounts.judge(user.name, how).catch(() => undefined)
   const tokens = await apiTokens.listTokens(user.name)
-  const schedules = await parts.schedules.listSchedules(user.name)
-  const lastActive = await parts.pastUse.lastActive(user.name)
+  const schedules = await deps.schedules.listSchedules(user.name)
+  const lastActive = await deps.pastUse.lastActive(user.name)
   const counts = {
     sessions: sessions.length,
     jobs: jobs.length,
@@ -168,10 +168,10 @@ export async function detailsOf(
       counts,
     }),
     isAdministrator: standing && (await accounts.isAdministrator(user.name).catch(() => undefined)),
-    roles: standing?.admitted ? (await parts.roles.heldBy(user.name)).names : [],
+    roles: standing?.admitted ? (await deps.roles.heldBy(user.name)).names : [],
     providerGroups: user.confirmedAt === null ? [] : ((await claims.find(user.name))?.groups ?? []),
     sessions: sessions.map(({ id, name, ide, state }) => ({ id, name, ide, state })),
-    failedSessions: parts.sessions
+    failedSessions: deps.sessions
       .listSessions(user.name)
       .filter(({ state }) => state === 'Failed')
       .map(({ id, name, ide, reason, stateAt }) => ({

@@ -31,7 +31,7 @@ export interface AssignmentStore {
   claim(assignment: Assignment, owner: string): Promise<boolean>
 }
 
-interface AssignedAccountsParts {
+interface AssignedAccountsDeps {
   readonly live: Pick<LiveConfig, 'config'>
   readonly store: AssignmentStore
   readonly server: ServerAccounts
@@ -45,15 +45,15 @@ interface AssignedAccountsParts {
 export class AssignedAccounts implements Task {
   readonly name = 'reconcile-accounts'
   readonly period = 10_000
-  readonly #parts: AssignedAccountsParts
+  readonly #deps: AssignedAccountsDeps
 
-  constructor(parts: AssignedAccountsParts) {
-    this.#parts = parts
+  constructor(deps: AssignedAccountsDeps) {
+    this.#deps = deps
   }
 
   /** Returns the assignment of a name, which may be new or belong to another owner. */
   async assign(wanted: NewName, owner: string | null): Promise<Assignment> {
-    const { store, server } = this.#parts
+    const { store, server } = this.#deps
     const stored = async () => (await store.list(wanted))[0]?.assignment
     for (let count = 0; count < MAX_PROPOSALS; count += 1) {
       const found = await stored()
@@ -71,7 +71,7 @@ export class AssignedAccounts implements Task {
 
   /** Brings the stored state of one assignment to this server. Returns false if there is none. */
   async apply(where: NewName | { id: number }, createsHome = false): Promise<boolean> {
-    const { store, server } = this.#parts
+    const { store, server } = this.#deps
     const [row] = await store.list(where)
     if (row === undefined) return false
     const groups = this.#groupsOf(row, await store.list({ isGroup: true }))
@@ -102,7 +102,7 @@ export class AssignedAccounts implements Task {
 
   /** Gives an id to each group of `accounts.groups`, and logs conflicts. */
   async assignGroups(): Promise<void> {
-    const { live, log } = this.#parts
+    const { live, log } = this.#deps
     for (const group of live.config.accounts.groups) {
       await this.assign({ name: linuxName(group), isGroup: true }, null).catch((error: unknown) => {
         unlessConflict(error)
@@ -112,7 +112,7 @@ export class AssignedAccounts implements Task {
   }
 
   async activate(signal: AbortSignal): Promise<void> {
-    const { store, server, log } = this.#parts
+    const { store, server, log } = this.#deps
     const local = new Map((await server.list()).map((each) => [each.assignment.id, each]))
     await this.assignGroups()
     const rows = await store.list()
@@ -139,7 +139,7 @@ export class AssignedAccounts implements Task {
   }
 
   async #takeBack(local: readonly Assignment[], rows: readonly AssignmentRow[]): Promise<void> {
-    const { store } = this.#parts
+    const { store } = this.#deps
     const stored = new Map(rows.map(({ assignment }) => [assignment.id, assignment]))
     for (const assignment of local.toSorted(retiredFirst)) {
       const row = stored.get(assignment.id)
@@ -149,7 +149,7 @@ export class AssignedAccounts implements Task {
   }
 
   #groupsOf({ claimed }: AssignmentRow, groups: readonly AssignmentRow[]): Assignment[] {
-    const listed = this.#parts.live.config.accounts.groups.filter((each) => claimed.includes(each))
+    const listed = this.#deps.live.config.accounts.groups.filter((each) => claimed.includes(each))
     const names = new Set<string | null>(listed.map(linuxName))
     return groups.map(({ assignment }) => assignment).filter(({ name }) => names.has(name))
   }

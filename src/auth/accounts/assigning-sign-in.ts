@@ -21,7 +21,7 @@ import {
 } from './first-accounts.ts'
 import { linuxName } from '../../system/accounts/linux-name.ts'
 
-interface AssigningSignInParts {
+interface AssigningSignInDeps {
   readonly live: Pick<LiveConfig, 'config'>
   readonly range: IdRange
   readonly assigned: Pick<AssignedAccounts, 'assign' | 'assignGroups' | 'apply'>
@@ -34,22 +34,22 @@ interface AssigningSignInParts {
 
 /** Decides which account a user gets at a sign-in, if `accounts.uids` is set. */
 export class AssigningSignIn {
-  readonly #parts: AssigningSignInParts
+  readonly #deps: AssigningSignInDeps
 
-  constructor(parts: AssigningSignInParts) {
-    this.#parts = parts
+  constructor(deps: AssigningSignInDeps) {
+    this.#deps = deps
   }
 
   /** Returns the user for a name of the provider or proxy. Existing users and accounts keep their names. */
   async nameOf(sent: string): Promise<string> {
     const name = await canonicalName(sent)
-    if (linuxName(name) === name || this.#parts.users.uidOf(name) !== null) return name
+    if (linuxName(name) === name || this.#deps.users.uidOf(name) !== null) return name
     return (await findAccount(name))?.name ?? linuxName(name)
   }
 
   /** Throws ACCOUNT_REFUSED if the account with this name is another person's. Changes nothing. */
   async requireOwn(user: string, signIn: FirstSignIn, said?: ProviderClaims): Promise<void> {
-    const { range, store, users, system } = this.#parts
+    const { range, store, users, system } = this.#deps
     await users.readSome([user])
     const [row] = await store.list({ name: user, isGroup: false })
     if (row !== undefined) {
@@ -63,7 +63,7 @@ export class AssigningSignIn {
 
   /** Creates the account of a new user, and updates the groups of a known one. Throws ACCOUNT_REFUSED. */
   async provide(user: string, signIn: FirstSignIn, said?: ProviderClaims): Promise<void> {
-    const { live, assigned, store, users, system, audit } = this.#parts
+    const { live, assigned, store, users, system, audit } = this.#deps
     const wanted = { name: user, isGroup: false }
     await this.requireOwn(user, signIn, said)
     if (users.get(user)?.lock) throw new AtelierError('ACCOUNT_REFUSED', REFUSALS.locked)
@@ -93,7 +93,7 @@ export class AssigningSignIn {
 
   /** Returns whether a user may sign in to an account that has no assignment. */
   async #mayUse({ name, uid }: Account): Promise<boolean> {
-    const { live, range, users, system } = this.#parts
+    const { live, range, users, system } = this.#deps
     if (users.get(name)?.signedInAt != null) return true
     if (isInRange(uid, range)) return false
     const groups = (await system.groupsOf(name)) ?? []

@@ -9,7 +9,7 @@ import { isSameIgnoringCase } from '../../system/accounts/name-service.ts'
 import { groupRefusal } from '../account-access.ts'
 import type { KnownUsers } from '../users/known-users.ts'
 
-interface FirstAccountsParts {
+interface FirstAccountsDeps {
   readonly live: Pick<LiveConfig, 'config'>
   readonly users: Pick<KnownUsers, 'get' | 'uidOf'>
   readonly createAccount: Launcher['createAccount']
@@ -35,15 +35,15 @@ export interface ProviderClaims {
 
 /** Decides which users get an account from the site's program, and asks the Launcher to run it. */
 export class FirstAccounts {
-  readonly #parts: FirstAccountsParts
+  readonly #deps: FirstAccountsDeps
 
-  constructor(parts: FirstAccountsParts) {
-    this.#parts = parts
+  constructor(deps: FirstAccountsDeps) {
+    this.#deps = deps
   }
 
   /** Creates the account of a new user if `launcher.account_program` is set. Throws ACCOUNT_REFUSED. */
   async provide(user: string, signIn: FirstSignIn, said?: ProviderClaims): Promise<void> {
-    const { live, users, createAccount, audit } = this.#parts
+    const { live, users, createAccount, audit } = this.#deps
     const { config } = live
     if (config.launcher.account_program === undefined) return
     // Otherwise a sign-in would undo the deletion of an account.

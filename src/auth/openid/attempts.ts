@@ -51,11 +51,11 @@ export class AttemptCookies<Attempt extends { readonly state: string } = SignInA
   readonly #prefix: string
   readonly #key: Uint8Array
 
-  constructor(parts: {
+  constructor(deps: {
     readonly clusterKey: ClusterKey
     readonly method?: 'openid' | 'saml' | 'connect'
   }) {
-    const { clusterKey, method = 'openid' } = parts
+    const { clusterKey, method = 'openid' } = deps
     this.#prefix = `atelier-${clusterKey.fingerprint}-${method}-`
     this.#key = clusterKey.derive(
       method === 'openid' ? 'sign-in attempts' : `${method.toUpperCase()} attempts`,

@@ -3,7 +3,7 @@ import { PlainProvider } from '../oauth/plain-provider.ts'
 import { OpenIdProvider, type Provider } from './provider.ts'
 
 /** Returns the provider of the method openid. */
-export function configuredProvider(parts: { readonly live: Pick<LiveConfig, 'config'> }): Provider {
-  const isPlain = parts.live.config.auth.oauth_service !== undefined
-  return isPlain ? new PlainProvider(parts) : new OpenIdProvider(parts)
+export function configuredProvider(deps: { readonly live: Pick<LiveConfig, 'config'> }): Provider {
+  const isPlain = deps.live.config.auth.oauth_service !== undefined
+  return isPlain ? new PlainProvider(deps) : new OpenIdProvider(deps)
 }

@@ -25,7 +25,7 @@ export interface OpenIdProof extends ProviderProof {
   readonly sid: string | null
 }
 
-interface OpenIdSignInParts {
+interface OpenIdSignInDeps {
   readonly live: Pick<LiveConfig, 'config'>
   readonly clusterKey: ClusterKey
   readonly provider: Pick<OpenIdProvider, 'begin' | 'finish'>
@@ -38,14 +38,14 @@ interface OpenIdSignInParts {
 
 /** Sign-in at the configured identity provider. It can begin at one node and finish at another. */
 export class OpenIdSignIn {
-  readonly #parts: OpenIdSignInParts
+  readonly #deps: OpenIdSignInDeps
   readonly #attempts: AttemptCookies
   readonly #sealed: SealedText
 
-  constructor(parts: OpenIdSignInParts) {
-    this.#parts = parts
-    this.#attempts = new AttemptCookies(parts)
-    this.#sealed = new SealedText(parts)
+  constructor(deps: OpenIdSignInDeps) {
+    this.#deps = deps
+    this.#attempts = new AttemptCookies(deps)
+    this.#sealed = new SealedText(deps)
   }
 
   /**
@@ -61,7 +61,7 @@ export class OpenIdSignIn {
       readonly mayChange: boolean
     },
   ): Promise<{ readonly url: string; readonly cookies: readonly string[] }> {
-    const { live, provider } = this.#parts
+    const { live, provider } = this.#deps
     const { address, mayChange } = wanted
     const elsewhere = atPublicAddress(live.config.routing, wanted)
     if (elsewhere !== undefined) return { url: elsewhere, cookies: [] }
@@ -79,7 +79,7 @@ export class OpenIdSignIn {
 
   /** Finishes an attempt. Throws SIGN_IN_FAILED, SIGN_IN_UNAVAILABLE, ACCOUNT_REFUSED and DATABASE_UNAVAILABLE. */
   async finish(attempt: SignInAttempt, query: URLSearchParams): Promise<OpenIdProof> {
-    const { live, provider, log } = this.#parts
+    const { live, provider, log } = this.#deps
     const answer = await provider.finish(attempt, query)
     const { claims, refresh, person, idToken, userInfoFailure } = answer
     const identity = await this.identityIn(answer)
@@ -121,8 +121,8 @@ export class OpenIdSignIn {
     }
     identity = await this.#withOwnName(identity)
     // Without the groups, the user would lose a role or escape the limits of a group.
-    const earlier = await this.#parts.claims.find(
-      withoutAlias(identity.user, this.#parts.users.all()),
+    const earlier = await this.#deps.claims.find(
+      withoutAlias(identity.user, this.#deps.users.all()),
     )
     if (identity.groups.length === 0 && (earlier?.groups.length ?? 0) > 0) throw userInfoFailure
     return identity
@@ -134,10 +134,10 @@ export class OpenIdSignIn {
   }
 
   async #withOwnName(identity: Identity): Promise<Identity> {
-    return { ...identity, user: await this.#parts.nameOf(identity.user) }
+    return { ...identity, user: await this.#deps.nameOf(identity.user) }
   }
 
   #rules() {
-    return claimRules(this.#parts.live.config)
+    return claimRules(this.#deps.live.config)
   }
 }

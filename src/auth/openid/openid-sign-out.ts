@@ -36,7 +36,7 @@ interface CookiePlace {
   readonly path: string
 }
 
-interface OpenIdSignOutParts {
+interface OpenIdSignOutDeps {
   readonly live: Pick<LiveConfig, 'config'>
   readonly clusterKey: ClusterKey
   readonly provider: Pick<OpenIdProvider, 'signOutPage' | 'readLogoutToken'>
@@ -49,14 +49,14 @@ interface OpenIdSignOutParts {
 
 /** Ends a sign-in at the provider when it ends in Atelier, and the other way round. */
 export class OpenIdSignOut {
-  readonly #parts: OpenIdSignOutParts
+  readonly #deps: OpenIdSignOutDeps
   readonly #sealed: SealedText
   readonly #cookie: string
 
-  constructor(parts: OpenIdSignOutParts) {
-    this.#parts = parts
-    this.#sealed = new SealedText(parts)
-    this.#cookie = `atelier-${parts.clusterKey.fingerprint}-id-token`
+  constructor(deps: OpenIdSignOutDeps) {
+    this.#deps = deps
+    this.#sealed = new SealedText(deps)
+    this.#cookie = `atelier-${deps.clusterKey.fingerprint}-id-token`
   }
 
   /** Stores what signing out needs, and returns the Set-Cookie header that refers to it. Throws DATABASE_UNAVAILABLE. */
@@ -64,11 +64,11 @@ export class OpenIdSignOut {
     { idToken, ...signIn }: Pick<OpenIdSignInRecord, 'id' | 'user' | 'sid'> & { idToken: string },
     place: CookiePlace,
   ): Promise<string> {
-    const { lifetime_seconds: seconds } = this.#parts.live.config.auth
+    const { lifetime_seconds: seconds } = this.#deps.live.config.auth
     // The sign-in may begin up to a minute later, after a sign-out everywhere.
     const endsAt = new Date(Date.now() + (seconds + 120) * 1000)
     const sealedIdToken = await this.#sealed.seal(idToken)
-    await this.#parts.store.insert({ ...signIn, sealedIdToken, endsAt })
+    await this.#deps.store.insert({ ...signIn, sealedIdToken, endsAt })
     return this.#cookieOf(signIn.id, seconds, place)
   }
 
@@ -79,7 +79,7 @@ export class OpenIdSignOut {
 
   /** Returns the page that signs the browser out at the provider, or the sign-in page if that is impossible. */
   async page({ cookie = '' }: IncomingHttpHeaders, address: string): Promise<string> {
-    const { live, provider, renewals, log } = this.#parts
+    const { live, provider, renewals, log } = this.#deps
     const failed = (error: unknown): undefined =>
       void log.warn({ reason: reasonOf(error) }, 'cannot sign out at the identity provider')
     const id = parse(cookie)[this.#cookie]
@@ -97,7 +97,7 @@ export class OpenIdSignOut {
    * users. Throws BAD_REQUEST for an invalid token, SIGN_IN_UNAVAILABLE and DATABASE_UNAVAILABLE.
    */
   async byProvider(logoutToken: string): Promise<readonly string[]> {
-    const { provider, store, users, signIns, renewals } = this.#parts
+    const { provider, store, users, signIns, renewals } = this.#deps
     const { issuer, subject, sid } = await provider.readLogoutToken(logoutToken)
     const names = new Set<string>()
     if (sid === undefined) {
@@ -120,7 +120,7 @@ export class OpenIdSignOut {
   async #idTokenOf(id: string): Promise<string | undefined> {
     // A cookie from release 0.1.0-early.2 contains the ID token itself.
     if (id.includes('.')) return id
-    const record = await this.#parts.store.find(id)
+    const record = await this.#deps.store.find(id)
     return record && this.#sealed.open(record.sealedIdToken)
   }
 

@@ -18,7 +18,7 @@ import type { ProviderUsers } from './users.ts'
 /** How many users one node renews at the same time. */
 const AT_ONCE = 10
 
-interface RenewClaimsParts {
+interface RenewClaimsDeps {
   readonly live: Pick<LiveConfig, 'config'>
   readonly provider: Pick<OpenIdProvider, 'renew'>
   /** Reads the user from an answer. Throws ACCOUNT_REFUSED, or another error if the answer is incomplete. */
@@ -39,17 +39,17 @@ interface RenewClaimsParts {
 export class RenewClaims implements Task {
   readonly name = 'renew-claims'
   readonly period = 5000
-  readonly #parts: RenewClaimsParts
+  readonly #deps: RenewClaimsDeps
   /** Results that wait for the database. Many providers accept a refresh token only once, so the next one must not be lost. */
   readonly #unwritten = new Set<() => Promise<void>>()
   #issuer: string | undefined
 
-  constructor(parts: RenewClaimsParts) {
-    this.#parts = parts
+  constructor(deps: RenewClaimsDeps) {
+    this.#deps = deps
   }
 
   async activate(signal: AbortSignal): Promise<void> {
-    const { live, store } = this.#parts
+    const { live, store } = this.#deps
     for (;;) {
       for (const write of this.#unwritten) {
         await write()
@@ -67,7 +67,7 @@ export class RenewClaims implements Task {
 
   /** The tokens of another issuer are not renewed, because they must not reach this provider. */
   #warnOfOtherIssuers(): void {
-    const { live, users, log } = this.#parts
+    const { live, users, log } = this.#deps
     const { length } = users
       .all()
       .filter((user) => user.renewal !== null)
@@ -80,7 +80,7 @@ export class RenewClaims implements Task {
   }
 
   async #renew(due: DueRenewal): Promise<void> {
-    const { provider, store, sealed, log } = this.#parts
+    const { provider, store, sealed, log } = this.#deps
     const token = await sealed.open(due.sealed)
     if (token === undefined) return this.#lapse(due, 'doubted', 'the cluster key has changed')
     const answer = await provider.renew(token, due.subject)
@@ -96,7 +96,7 @@ export class RenewClaims implements Task {
   }
 
   async #answered(due: DueRenewal, answer: ProviderAnswer, earlier: string): Promise<void> {
-    const { identityIn, store, claims, sealed, log } = this.#parts
+    const { identityIn, store, claims, sealed, log } = this.#deps
     const { token = earlier, endsIn = null } = answer.refresh ?? {}
     const next = { sealed: await sealed.seal(token), endsIn }
     let identity: Identity | undefined
@@ -121,7 +121,7 @@ export class RenewClaims implements Task {
 
   /** Drops a token whose end does not prove that the user has left. */
   #lapse(due: DueRenewal, why: Exclude<TokenEnd, 'denied'>, reason: string): void {
-    const { store, log } = this.#parts
+    const { store, log } = this.#deps
     this.#unwritten.add(async () => {
       if ((await store.ended(due, why)) === undefined) return
       const fields = { user: due.name, reason }
@@ -131,7 +131,7 @@ export class RenewClaims implements Task {
   }
 
   #deny(due: DueRenewal, reason: string): void {
-    const { store, signIns, audit } = this.#parts
+    const { store, signIns, audit } = this.#deps
     this.#unwritten.add(async () => {
       if ((await store.ended(due, 'denied')) === undefined) return
       audit.record({ action: 'user.access-ended', user: due.name, details: { reason } })

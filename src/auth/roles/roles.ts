@@ -21,7 +21,7 @@ export interface HeldRoles {
   reachOf(right: Right): Reach | undefined
 }
 
-interface RolesParts {
+interface RolesDeps {
   readonly live: Pick<LiveConfig, 'config'>
   readonly accounts: Pick<AccountCache, 'account'>
   readonly users: Pick<KnownUsers, 'get' | 'all' | 'uidOf'>
@@ -29,15 +29,15 @@ interface RolesParts {
 
 /** Applies `[roles]` to the groups that users have now. It stores nothing, so a right ends with its cause. */
 export class Roles {
-  readonly #parts: RolesParts
+  readonly #deps: RolesDeps
 
-  constructor(parts: RolesParts) {
-    this.#parts = parts
+  constructor(deps: RolesDeps) {
+    this.#deps = deps
   }
 
   /** Returns the roles of a user who has access. Throws NAME_SERVICE_UNAVAILABLE. */
   async heldBy(user: string): Promise<HeldRoles> {
-    const { live, accounts } = this.#parts
+    const { live, accounts } = this.#deps
     const account = Object.keys(live.config.roles).length > 0 ? await accounts.account(user) : null
     const held = rolesFor(account?.groups ?? [], live.config.roles)
     return {
@@ -51,7 +51,7 @@ export class Roles {
   }
 
   async #covers(over: readonly string[], name: string): Promise<boolean> {
-    const { live, accounts, users } = this.#parts
+    const { live, accounts, users } = this.#deps
     // Before the first sign-in, only the identity provider may know that a user is an administrator.
     if (name === OPERATOR || users.get(name) === undefined) return false
     // Not the user's standing, which has no role for a locked administrator.
@@ -64,7 +64,7 @@ export class Roles {
   }
 
   async #covered(over: readonly string[]): Promise<readonly string[]> {
-    const all = this.#parts.users.all().map(({ name }) => name)
+    const all = this.#deps.users.all().map(({ name }) => name)
     const covered: string[] = []
     for (let at = 0; at < all.length; at += AT_ONCE) {
       const some = all.slice(at, at + AT_ONCE)

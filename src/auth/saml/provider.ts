@@ -10,7 +10,7 @@ import type { XmlElement } from './xml.ts'
 /** How long the provider's metadata is used, and with it a certificate that the provider has withdrawn. */
 const FRESH_MS = 60_000
 
-export interface SamlProviderParts {
+export interface SamlProviderDeps {
   readonly live: Pick<LiveConfig, 'config'>
   /** Replaces `verifyResponse`, which blocks the thread of its caller. */
   readonly verify?: typeof verifyResponse
@@ -21,18 +21,18 @@ export interface SamlProviderParts {
  * key cannot be used.
  */
 export class SamlProvider {
-  readonly #parts: SamlProviderParts
+  readonly #deps: SamlProviderDeps
   readonly #known = new KnownMetadata(readMetadata)
 
-  constructor(parts: SamlProviderParts) {
-    this.#parts = parts
+  constructor(deps: SamlProviderDeps) {
+    this.#deps = deps
   }
 
   /** Returns the metadata with which administrators register Atelier at the provider. It needs no provider yet. */
   async ownMetadata(): Promise<string> {
     return this.#explained(async () => {
       const { generateServiceProviderMetadata } = await import('./libraries.ts')
-      const options = { ...ownOptions(this.#parts.live.config), wantAssertionsSigned: true }
+      const options = { ...ownOptions(this.#deps.live.config), wantAssertionsSigned: true }
       return generateServiceProviderMetadata(options)
     })
   }
@@ -46,7 +46,7 @@ export class SamlProvider {
       const { SAML } = await import('./libraries.ts')
       const { signInUrl, certificates } = await this.#metadata(0)
       const saml = new SAML({
-        ...ownOptions(this.#parts.live.config),
+        ...ownOptions(this.#deps.live.config),
         entryPoint: signInUrl,
         idpCert: [...certificates],
         generateUniqueId: () => requestId,
@@ -63,7 +63,7 @@ export class SamlProvider {
     requestId: string,
     response: string,
   ): Promise<{ readonly issuer: string; readonly assertion: XmlElement }> {
-    const { live, verify = verifyResponse } = this.#parts
+    const { live, verify = verifyResponse } = this.#deps
     const verifyWith = async (provider: ProviderMetadata) => ({
       issuer: provider.entityId,
       assertion: await verify(response, requestId, { config: live.config, provider }),
@@ -83,7 +83,7 @@ export class SamlProvider {
   /** Reads Atelier's own key and returns the provider's metadata, for a check. */
   async check(): Promise<ProviderMetadata> {
     return this.#explained(() => {
-      ownOptions(this.#parts.live.config)
+      ownOptions(this.#deps.live.config)
       return this.#metadata(0)
     })
   }
@@ -93,12 +93,12 @@ export class SamlProvider {
       return await attempt()
     } catch (error) {
       if (error instanceof AtelierError) throw error
-      throw explainFailure(error, { openid_issuer: this.#parts.live.config.auth.saml_metadata_url })
+      throw explainFailure(error, { openid_issuer: this.#deps.live.config.auth.saml_metadata_url })
     }
   }
 
   /** Returns the provider's metadata, at most `age` ms old. */
   async #metadata(age: number): Promise<ProviderMetadata> {
-    return this.#known.at(metadataPlace(this.#parts.live.config.auth), age)
+    return this.#known.at(metadataPlace(this.#deps.live.config.auth), age)
   }
 }

@@ -11,7 +11,7 @@ import {
 } from '../openid/attempts.ts'
 import { tooManyGroups } from '../openid/identity.ts'
 import { userIn } from './assertion.ts'
-import { SamlProvider, type SamlProviderParts } from './provider.ts'
+import { SamlProvider, type SamlProviderDeps } from './provider.ts'
 
 /** Remembers for all nodes which requests the provider has answered. */
 export interface AnsweredRequests {
@@ -24,7 +24,7 @@ interface SamlAttempt {
   readonly state: string
 }
 
-interface SamlSignInParts extends SamlProviderParts {
+interface SamlSignInDeps extends SamlProviderDeps {
   readonly clusterKey: ClusterKey
   readonly answered: AnsweredRequests
   readonly log: Log
@@ -32,14 +32,14 @@ interface SamlSignInParts extends SamlProviderParts {
 
 /** Sign-in at a SAML identity provider. It can begin at one node and finish at another. */
 export class SamlSignIn {
-  readonly #parts: SamlSignInParts
+  readonly #deps: SamlSignInDeps
   readonly #provider: SamlProvider
   readonly #attempts: AttemptCookies<SamlAttempt>
 
-  constructor(parts: SamlSignInParts) {
-    this.#parts = parts
-    this.#provider = new SamlProvider(parts)
-    this.#attempts = new AttemptCookies({ clusterKey: parts.clusterKey, method: 'saml' })
+  constructor(deps: SamlSignInDeps) {
+    this.#deps = deps
+    this.#provider = new SamlProvider(deps)
+    this.#attempts = new AttemptCookies({ clusterKey: deps.clusterKey, method: 'saml' })
   }
 
   /** Returns Atelier's own metadata. Throws SIGN_IN_UNAVAILABLE. */
@@ -59,7 +59,7 @@ export class SamlSignIn {
       readonly mayChange: boolean
     },
   ): Promise<{ readonly url: string; readonly cookies: readonly string[] }> {
-    const elsewhere = atPublicAddress(this.#parts.live.config.routing, wanted)
+    const elsewhere = atPublicAddress(this.#deps.live.config.routing, wanted)
     if (elsewhere !== undefined) return { url: elsewhere, cookies: [] }
     // An id in XML must not begin with a digit.
     const state = `_${randomBytes(20).toString('hex')}`
@@ -74,7 +74,7 @@ export class SamlSignIn {
 
   /** Finishes an attempt once. Throws SIGN_IN_FAILED, SIGN_IN_UNAVAILABLE, ACCOUNT_REFUSED and DATABASE_UNAVAILABLE. */
   async finish({ state }: SamlAttempt, response: string): Promise<ProviderProof> {
-    const { live, answered, log } = this.#parts
+    const { live, answered, log } = this.#deps
     const { issuer, assertion } = await this.#provider.finish(state, response)
     // Longer than the attempt's cookie, also by the clock of another node.
     if (!(await answered.add(state, 2 * ATTEMPT_SECONDS))) {

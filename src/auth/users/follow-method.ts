@@ -12,7 +12,7 @@ export interface MethodStore {
   markUnchecked(names: readonly string[]): Promise<readonly User[]>
 }
 
-interface FollowMethodParts {
+interface FollowMethodDeps {
   readonly store: MethodStore
   readonly changes: Pick<UserChanges, 'revoke'>
   readonly users: Pick<KnownUsers, 'readAll' | 'all' | 'apply'>
@@ -28,8 +28,8 @@ interface FollowMethodParts {
  * Reads all users, and keeps a change of the sign-in method from extending their access. Call it before the node accepts
  * requests. Throws DATABASE_UNAVAILABLE, and can then be repeated.
  */
-export async function followMethod(parts: FollowMethodParts): Promise<void> {
-  const { store, changes, users, hasProvider, claimsLast, doubtLasts, log } = parts
+export async function followMethod(deps: FollowMethodDeps): Promise<void> {
+  const { store, changes, users, hasProvider, claimsLast, doubtLasts, log } = deps
   const hadProvider = await store.hadProvider()
   await users.readAll()
   if (hasProvider) {

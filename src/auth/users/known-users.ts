@@ -26,19 +26,19 @@ type LockAgain = (name: string, lock: UserLock) => Promise<User>
  * node at once and stored later. If a failover loses a lock, the node stores it again.
  */
 export class KnownUsers extends HintedReader {
-  readonly #parts
+  readonly #deps
   readonly #users = new Map<string, User>()
   readonly #unwritten = new Map<string, NameUse>()
 
-  constructor(parts: {
+  constructor(deps: {
     readonly store: UserStore
     /** Called for each version of a user that is new on this node. */
     readonly onChange: (user: User, before: User | undefined) => void
     readonly lockAgain: LockAgain
     readonly log: Log
   }) {
-    super({ log: parts.log, what: 'users' })
-    this.#parts = parts
+    super({ log: deps.log, what: 'users' })
+    this.#deps = deps
   }
 
   get(name: string): User | undefined {
@@ -76,7 +76,7 @@ export class KnownUsers extends HintedReader {
         continue
       }
       this.#users.set(user.name, user)
-      this.#parts.onChange(user, before)
+      this.#deps.onChange(user, before)
     }
   }
 
@@ -93,11 +93,11 @@ export class KnownUsers extends HintedReader {
 
   /** After a failover, rows may have lower versions than the `known` ones, or be missing. */
   async #read(known: readonly User[], names?: readonly string[]): Promise<void> {
-    const stored = new Map((await this.#parts.store.list(names)).map((user) => [user.name, user]))
+    const stored = new Map((await this.#deps.store.list(names)).map((user) => [user.name, user]))
     const isCurrent = (user: User) => this.#users.get(user.name) === user
     for (const user of known) {
       const lock = isCurrent(user) && lostLock(user, stored.get(user.name))
-      if (lock) stored.set(user.name, await this.#parts.lockAgain(user.name, lock))
+      if (lock) stored.set(user.name, await this.#deps.lockAgain(user.name, lock))
     }
     for (const user of known.filter(isCurrent)) {
       if ((stored.get(user.name)?.version ?? 0) < user.version) this.#users.delete(user.name)
@@ -108,7 +108,7 @@ export class KnownUsers extends HintedReader {
   async #write(name: string): Promise<void> {
     const use = this.#unwritten.get(name)
     if (use === undefined) return
-    this.apply([await this.#parts.store.noteUse(name, use)])
+    this.apply([await this.#deps.store.noteUse(name, use)])
     if (this.#unwritten.get(name) === use) this.#unwritten.delete(name)
   }
 }

@@ -18,7 +18,7 @@ export interface PersonalRows {
   recordsOf(name: string): Iterable<readonly [string, AsyncIterable<readonly object[]>]>
 }
 
-interface PersonalDataParts {
+interface PersonalDataDeps {
   readonly rows: PersonalRows
   readonly entries: PersonalEntries
   readonly store: Pick<UserChanges, 'revoke'> & {
@@ -33,15 +33,15 @@ interface PersonalDataParts {
 
 /** Exports and erases what Atelier stores about a person. Every method throws DATABASE_UNAVAILABLE. */
 export class PersonalData {
-  readonly #parts: PersonalDataParts
+  readonly #deps: PersonalDataDeps
 
-  constructor(parts: PersonalDataParts) {
-    this.#parts = parts
+  constructor(deps: PersonalDataDeps) {
+    this.#deps = deps
   }
 
   /** Writes one JSON object, piece by piece, with a list for each kind of record. */
   async *exportUser(name: string): AsyncGenerator<string> {
-    const kinds = [...this.#parts.rows.recordsOf(name), ['audit', this.#entriesOf(name)] as const]
+    const kinds = [...this.#deps.rows.recordsOf(name), ['audit', this.#entriesOf(name)] as const]
     yield `{"name":${JSON.stringify(name)}`
     for (const [kind, batches] of kinds) {
       yield `,\n"${kind}":[`
@@ -58,7 +58,7 @@ export class PersonalData {
 
   /** Erases a user, and returns the pseudonym. The user's row goes last, so a failed call can be repeated. Throws USER_HAS_WORK. */
   async eraseUser(name: string, by: Administrator): Promise<string> {
-    const { store, users, signIns, audit } = this.#parts
+    const { store, users, signIns, audit } = this.#deps
     const pseudonym = ERASED + randomBytes(5).toString('hex')
     // First, because both write entries with the name.
     await signIns.signOutEverywhere(name)
@@ -75,7 +75,7 @@ export class PersonalData {
   }
 
   async #eraseEntries(name: string, pseudonym: string): Promise<void> {
-    const { entries, key } = this.#parts
+    const { entries, key } = this.#deps
     for await (const about of entriesAbout(entries, name)) {
       const how = { name: about.name, pseudonym, key }
       const erased = about.entries.map((entry) => erasedEntry(entry, how))
@@ -85,7 +85,7 @@ export class PersonalData {
 
   /** Leaves out the details of entries that are about other users. */
   async *#entriesOf(user: string): AsyncGenerator<readonly object[]> {
-    for await (const { name, entries } of entriesAbout(this.#parts.entries, user)) {
+    for await (const { name, entries } of entriesAbout(this.#deps.entries, user)) {
       yield entries
         .filter((entry) => entry.user === name || entry.actor === name)
         .map(({ number, at, action, actor, address, details, ...entry }) => ({
@@ -102,7 +102,7 @@ export class PersonalData {
   async #untilStored(pseudonym: string): Promise<void> {
     const page = { after: 0, limit: 1 }
     for (let tries = 0; tries < WAITS.times; tries += 1) {
-      if ((await this.#parts.entries.list({ user: pseudonym }, page)).length > 0) return
+      if ((await this.#deps.entries.list({ user: pseudonym }, page)).length > 0) return
       await sleep(WAITS.ms)
     }
     const message = 'The audit log is still storing earlier entries. Try again in a minute.'

@@ -21,7 +21,7 @@ import {
 /** Whether a user has access. `obstacle` is missing if the rules for accounts refuse the user. */
 export type UserStanding = AccountStanding & { readonly obstacle?: Obstacle }
 
-interface UserAccessParts {
+interface UserAccessDeps {
   readonly accounts: Pick<AccountCache, 'of' | 'check' | 'lookUpNow' | 'found'>
   readonly users: KnownUsers
   /** Asks the sources of accounts, without a cache. Undefined if the sign-in method has a single user. */
@@ -41,10 +41,10 @@ interface UserAccessParts {
 export class UserAccess implements Task {
   readonly name = 'bind-users'
   readonly period = 10_000
-  readonly #parts: UserAccessParts
+  readonly #deps: UserAccessDeps
 
-  constructor(parts: UserAccessParts) {
-    this.#parts = parts
+  constructor(deps: UserAccessDeps) {
+    this.#deps = deps
   }
 
   /** Returns the user's access and role. The account may be a minute old. Throws NAME_SERVICE_UNAVAILABLE. */
@@ -62,7 +62,7 @@ export class UserAccess implements Task {
     if (name === OPERATOR) return { admitted: true, role: 'administrator' }
     if (isFormerName(name))
       return { admitted: false, why: 'This name only holds the data of a former user.' }
-    const { accounts, users } = this.#parts
+    const { accounts, users } = this.#deps
     const standing = await accounts[how](name)
     const user = users.get(name)
     const uid = accounts.found(name)?.uid
@@ -77,20 +77,20 @@ export class UserAccess implements Task {
   /** Returns whether the user's account is an administrator's, also while the user is locked. Throws like `judge`. */
   async isAdministrator(name: string): Promise<boolean> {
     if (isFormerName(name)) return false
-    const standing = await this.#parts.accounts.check(name)
+    const standing = await this.#deps.accounts.check(name)
     return standing.admitted && standing.role === 'administrator'
   }
 
   /** Records a sign-in, which binds a new name. Without a method, it only binds. Call it after `judge` with `lookUpNow`. */
   signedIn(name: string, method: string | undefined): void {
     if (name === OPERATOR) return
-    const { accounts, users } = this.#parts
+    const { accounts, users } = this.#deps
     users.noteUse(name, { uid: accounts.found(name)?.uid ?? null, signedInBy: method })
   }
 
   /** Returns when the user's access ends without a new sign-in; null if it does not end, or while renewals work. */
   accessEnd(name: string): Date | null {
-    const user = this.#parts.users.get(name)
+    const user = this.#deps.users.get(name)
     if (user === undefined) return null
     if (isRenewed(user, Date.now()) && this.warningOf(user) === null) return null
     return claimsEnd(user, this.#durations())
@@ -98,19 +98,19 @@ export class UserAccess implements Task {
 
   /** Returns whether only a new sign-in can tell that the user is still at the identity provider. */
   isDoubted(name: string): boolean {
-    const { users, claimsLast } = this.#parts
+    const { users, claimsLast } = this.#deps
     return claimsLast() !== undefined && users.get(name)?.doubtedAt !== undefined
   }
 
   /** Returns why the identity provider does not confirm a user, for administrators; null if all is as configured. */
   warningOf(user: User): string | null {
-    const cause = whyUnconfirmed(user, this.#parts.auth(), Date.now())
+    const cause = whyUnconfirmed(user, this.#deps.auth(), Date.now())
     return cause === undefined ? null : UNCONFIRMED[cause]
   }
 
   /** Returns whether a token that was issued at this time is revoked. It does not depend on any cache of tokens. */
   isRevoked(name: string, issuedAt: Date): boolean {
-    return isRevoked(this.#parts.users.get(name), issuedAt)
+    return isRevoked(this.#deps.users.get(name), issuedAt)
   }
 
   /**
@@ -118,7 +118,7 @@ export class UserAccess implements Task {
    * because the cached account may be a minute old.
    */
   async requireSameAccount(name: string): Promise<void> {
-    const { accounts, findAccount } = this.#parts
+    const { accounts, findAccount } = this.#deps
     // If no source answers, the Launcher cannot find the account either.
     const account = await findAccount?.(name).catch(() => undefined)
     if (!this.#isOther(name, account?.uid)) return
@@ -127,7 +127,7 @@ export class UserAccess implements Task {
   }
 
   async activate(signal: AbortSignal): Promise<void> {
-    const { users, findAccount, log } = this.#parts
+    const { users, findAccount, log } = this.#deps
     await users.writeAll()
     if (findAccount === undefined) return
     for (const { name } of users.all().filter(({ isInherited }) => isInherited)) {
@@ -139,7 +139,7 @@ export class UserAccess implements Task {
   }
 
   async #bound(name: string, how: 'of' | 'check'): Promise<UserStanding> {
-    const { accounts, users, findAccount } = this.#parts
+    const { accounts, users, findAccount } = this.#deps
     const standing = await this.judge(name, how)
     const isOpen = findAccount !== undefined && name !== OPERATOR && users.uidOf(name) === null
     if (!standing.admitted || !isOpen) return standing
@@ -150,12 +150,12 @@ export class UserAccess implements Task {
   }
 
   #durations() {
-    const { claimsLast, auth } = this.#parts
+    const { claimsLast, auth } = this.#deps
     return { claimsLast: claimsLast(), doubtLasts: auth().openid_doubt_seconds * 1000 }
   }
 
   #isOther(name: string, uid: number | undefined): boolean {
-    const bound = this.#parts.users.uidOf(name)
+    const bound = this.#deps.users.uidOf(name)
     return bound !== null && uid !== undefined && bound !== uid
   }
 }

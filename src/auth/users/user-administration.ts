@@ -37,7 +37,7 @@ export interface Administrator {
   readonly address: string
 }
 
-interface UserAdministrationParts {
+interface UserAdministrationDeps {
   readonly users: KnownUsers
   readonly store: UserChanges
   readonly signIns: Pick<SignIns, 'signOutEverywhere'>
@@ -51,10 +51,10 @@ interface UserAdministrationParts {
 
 /** What administrators do with users. Every method throws USER_NOT_FOUND and DATABASE_UNAVAILABLE. */
 export class UserAdministration {
-  readonly #parts: UserAdministrationParts
+  readonly #deps: UserAdministrationDeps
 
-  constructor(parts: UserAdministrationParts) {
-    this.#parts = parts
+  constructor(deps: UserAdministrationDeps) {
+    this.#deps = deps
   }
 
   /** Returns the user as the database has it now. */
@@ -67,7 +67,7 @@ export class UserAdministration {
 
   /** Ends all access of a user until `unlockUser`. The user need not have signed in before. */
   async lockUser(name: string, reason: string | null, by: Administrator): Promise<User> {
-    const { store, users, signIns, findAccount, audit } = this.#parts
+    const { store, users, signIns, findAccount, audit } = this.#deps
     refuseSelf(name, by, 'lock')
     if ((await this.#read(name)) === undefined && (await findAccount(name)) === undefined) {
       throw new AtelierError('USER_NOT_FOUND')
@@ -81,7 +81,7 @@ export class UserAdministration {
 
   /** Lets a user sign in again. Earlier sign-ins and tokens stay invalid. */
   async unlockUser(name: string, by: Administrator): Promise<User> {
-    const { store, users, audit } = this.#parts
+    const { store, users, audit } = this.#deps
     const before = await this.findUser(name)
     if (before.lock === null) return before
     const user = await store.unlock(name)
@@ -95,7 +95,7 @@ export class UserAdministration {
    * that this is the same person, so the credentials end when uid or identity changes. Throws USER_LOCKED.
    */
   async rebindUser(name: string, by: Administrator): Promise<User> {
-    const { store, users, signIns, findAccount, audit } = this.#parts
+    const { store, users, signIns, findAccount, audit } = this.#deps
     const { uid, person, lock } = await this.findUser(name)
     if (lock !== null) throw new AtelierError('USER_LOCKED')
     const hasSameAccount = (await findAccount(name))?.uid === uid
@@ -109,10 +109,10 @@ export class UserAdministration {
 
   /** Moves a user with tokens and data to the renamed account `to`. Throws USER_HAS_WORK. */
   async renameUser(name: string, to: string, by: Administrator): Promise<User> {
-    const { store, users, signIns, findAccount, audit } = this.#parts
+    const { store, users, signIns, findAccount, audit } = this.#deps
     refuseSelf(name, by, 'rename')
     const user = await this.findUser(name)
-    if (await this.#parts.isAssigned?.(name)) {
+    if (await this.#deps.isAssigned?.(name)) {
       const message = `Atelier has created the account ${name}, and cannot rename it. Keep the account (--keep-account).`
       throw new AtelierError('BAD_REQUEST', message)
     }
@@ -130,7 +130,7 @@ export class UserAdministration {
 
   /** Lets a user keep name and account, although the identity provider calls the person `sent`. */
   async aliasUser(name: string, sent: string, by: Administrator): Promise<User> {
-    const { store, users, nameOf, audit } = this.#parts
+    const { store, users, nameOf, audit } = this.#deps
     const to = (await nameOf?.(sent)) ?? sent
     if ((await this.findUser(name)).person === null) {
       const message = `keepAccount: The user ${name} has no identity at an identity provider.`
@@ -147,7 +147,7 @@ export class UserAdministration {
    * USER_HAS_WORK.
    */
   async releaseUser(name: string, wanted: string | null, by: Administrator): Promise<string> {
-    const { store, users, audit } = this.#parts
+    const { store, users, audit } = this.#deps
     refuseSelf(name, by, 'release')
     const { uid, person } = await this.findUser(name)
     if (isFormerName(name) && (wanted ?? name) === name) {
@@ -162,7 +162,7 @@ export class UserAdministration {
     const former = isFormerName(name) ? name : formerName(name, isTaken)
     const dataTo = wanted ?? former
     // First, because an old cookie would otherwise bind the free name if this node failed in between.
-    await this.#parts.signIns.signOutEverywhere(name)
+    await this.#deps.signIns.signOutEverywhere(name)
     const user = await store.release(name, dataTo, former)
     if (user === undefined) throw new AtelierError('USER_HAS_WORK')
     const details = { dataTo, ...(former !== dataTo && { former }), uid, ...person }
@@ -172,8 +172,8 @@ export class UserAdministration {
   }
 
   async #read(name: string): Promise<User | undefined> {
-    await this.#parts.users.readSome([name])
-    const user = this.#parts.users.get(name)
+    await this.#deps.users.readSome([name])
+    const user = this.#deps.users.get(name)
     return user?.isErased ? undefined : user
   }
 }

@@ -7,7 +7,7 @@ import { kubernetesPlugin } from '../plugins/kubernetes-plugin.ts'
 import { pluginCheckCommand } from './plugin-check-command.ts'
 import { UNIT_CGROUP_FILE, withPluginFlags, type PluginFlags } from '../plugins/plugin-flags.ts'
 import { loginOf, withLoginFlags, type LoginFlags } from '../plugins/login-flags.ts'
-import { pluginParts } from '../plugins/plugin-parts.ts'
+import { pluginDeps } from '../plugins/plugin-parts.ts'
 
 export function pluginCommand(context: CliContext): Command {
   const local = describe(withLoginFlags(withPluginFlags(new Command('local'))), {
@@ -72,7 +72,7 @@ interface PluginOptions extends PluginFlags, LoginFlags {
 async function runPlugin(context: CliContext, options: PluginOptions): Promise<void> {
   const { runLocalPlugin } = await import('../../launcher/plugins/local/plugin.ts')
   await runLocalPlugin({
-    ...pluginParts(context, 'local', options),
+    ...pluginDeps(context, 'local', options),
     scratchPath: options.scratchPath,
     user: options.user ?? (options.unprivileged ? context.account.name : undefined),
     unitCgroupFile: options.unitCgroupFile,
@@ -91,7 +91,7 @@ interface SlurmOptions extends PluginFlags {
 async function runSlurm(context: CliContext, options: SlurmOptions): Promise<void> {
   const { runSlurmPlugin } = await import('../../launcher/plugins/slurm/plugin.ts')
   await runSlurmPlugin({
-    ...pluginParts(context, 'slurm', options),
+    ...pluginDeps(context, 'slurm', options),
     scratchPath: options.scratchPath,
     user: options.user ?? (options.unprivileged ? context.account.name : undefined),
     // The entry file is in dist/src.

@@ -2,7 +2,7 @@ import { Command } from 'commander'
 import type { CliContext } from '../context.ts'
 import { describe } from '../describe.ts'
 import { type PluginFlags, withPluginFlags } from './plugin-flags.ts'
-import { pluginParts } from './plugin-parts.ts'
+import { pluginDeps } from './plugin-parts.ts'
 
 export function kubernetesPlugin(context: CliContext): Command {
   return describe(withPluginFlags(new Command('kubernetes')), {
@@ -22,7 +22,7 @@ export function kubernetesPlugin(context: CliContext): Command {
     .action(async (options: PluginFlags & { sharedUid?: number }) => {
       const { runKubernetesPlugin } = await import('../../launcher/plugins/kubernetes/plugin.ts')
       await runKubernetesPlugin({
-        ...pluginParts(context, 'kubernetes', options),
+        ...pluginDeps(context, 'kubernetes', options),
         user: options.user,
         sharedUid: options.sharedUid,
       })

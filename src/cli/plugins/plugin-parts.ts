@@ -4,7 +4,7 @@ import type { CliContext } from '../context.ts'
 import type { PluginFlags } from './plugin-flags.ts'
 
 /** Returns what every plugin needs to run. A stop signal ends its input, as the exit of the Launcher does. */
-export function pluginParts(context: CliContext, type: string, flags: PluginFlags) {
+export function pluginDeps(context: CliContext, type: string, flags: PluginFlags) {
   const { stdin, stdout } = context
   const signal = context.stopSignal()
   signal.addEventListener('abort', () => stdin.destroy())

@@ -11,7 +11,7 @@ import {
 } from '../../auth/oauth/oauth-client.ts'
 import type { CredentialTable } from '../../config/tables/credentials-table.ts'
 import { AtelierError, errorMessage } from '../../errors.ts'
-import type { Kept, KeptContent, KeptParts } from '../kept-credentials.ts'
+import type { Kept, KeptContent, KeptDeps } from '../kept-credentials.ts'
 import type { Log } from '../../log.ts'
 import type { Task } from '../../system/task.ts'
 import { renewalTimes } from './renewal-times.ts'
@@ -40,7 +40,7 @@ interface Connection extends OAuthTokens {
 
 type Named = readonly [name: string, table: CredentialTable]
 
-interface ConnectionsParts extends KeptParts {
+interface ConnectionsDeps extends KeptDeps {
   /** Returns the configured OAuth services. */
   readonly services: () => readonly Named[]
   readonly audit: Audit
@@ -51,10 +51,10 @@ interface ConnectionsParts extends KeptParts {
 export class Connections implements Task {
   readonly name = 'keep-connections-alive'
   readonly period = 10_000
-  readonly #parts: ConnectionsParts
+  readonly #deps: ConnectionsDeps
 
-  constructor(parts: ConnectionsParts) {
-    this.#parts = parts
+  constructor(deps: ConnectionsDeps) {
+    this.#deps = deps
   }
 
   /** Exchanges the code with which the service has sent the user back. */
@@ -64,12 +64,12 @@ export class Connections implements Task {
       throw new AtelierError('SERVICE_FAILED', `${name} has refused the code. Connect again.`)
     }
     const connection = { ...tokens, service: serviceOf(table), redirectUri: attempt.redirectUri }
-    await this.#parts.store.put(user, name, await this.#contentOf(connection))
+    await this.#deps.store.put(user, name, await this.#contentOf(connection))
   }
 
   /** Revokes the tokens of a connection that was just removed. */
   async revoke(kept: Kept): Promise<void> {
-    const [, table] = this.#parts.services().find(([name]) => name === kept.name) ?? []
+    const [, table] = this.#deps.services().find(([name]) => name === kept.name) ?? []
     const connection = table && (await this.#open(kept, table))
     if (table === undefined || connection === undefined) return
     await revokeTokens(table, connection).catch((error: unknown) => {
@@ -83,7 +83,7 @@ export class Connections implements Task {
    * Throws NOT_CONNECTED and CONNECTION_LAPSED.
    */
   async tokenOf(user: string, [name, table]: Named, refused?: string): Promise<string> {
-    const { store } = this.#parts
+    const { store } = this.#deps
     for (let tries = 0; tries < WAITS.times; tries += 1) {
       const kept = await store.find(user, name)
       if (kept === undefined)
@@ -114,7 +114,7 @@ export class Connections implements Task {
 
   /** Renews the connections that no run has used for a while. */
   async activate(signal: AbortSignal): Promise<void> {
-    const { store, services, log } = this.#parts
+    const { store, services, log } = this.#deps
     for (const [name, table] of services()) {
       for (const kept of await store.unused(name)) {
         if (signal.aborted) return
@@ -128,14 +128,14 @@ export class Connections implements Task {
 
   /** Returns the content of a connection; undefined if it has lapsed or belongs to another service. */
   async #open({ sealed }: Kept, table: CredentialTable): Promise<Connection | undefined> {
-    const text = sealed === null ? undefined : await this.#parts.seal.open(sealed)
+    const text = sealed === null ? undefined : await this.#deps.seal.open(sealed)
     const connection = text === undefined ? undefined : (JSON.parse(text) as Connection)
     return connection?.service === serviceOf(table) ? connection : undefined
   }
 
   /** Replaces the tokens of a held connection, and returns the access token; undefined if the connection has lapsed. */
   async #renew(kept: Kept, table: CredentialTable, old: Connection): Promise<string | undefined> {
-    const { store, audit } = this.#parts
+    const { store, audit } = this.#deps
     const { refresh_token = '', redirectUri: redirect_uri } = old
     const grant = { grant_type: 'refresh_token', refresh_token, redirect_uri }
     const request = refresh_token === '' ? undefined : requestTokens(table, grant, RENEWAL_SECONDS)
@@ -151,7 +151,7 @@ export class Connections implements Task {
   }
 
   async #postpone(kept: Kept): Promise<void> {
-    await this.#parts.store.update(kept.id, {
+    await this.#deps.store.update(kept.id, {
       ...kept,
       keepAliveAt: new Date(Date.now() + RETRY_MS),
     })
@@ -159,7 +159,7 @@ export class Connections implements Task {
 
   async #contentOf(connection: Connection): Promise<KeptContent> {
     const receivedAt = Date.now()
-    const sealed = await this.#parts.seal.seal(JSON.stringify({ ...connection, receivedAt }))
+    const sealed = await this.#deps.seal.seal(JSON.stringify({ ...connection, receivedAt }))
     return { sealed, ...renewalTimes(connection, receivedAt) }
   }
 }

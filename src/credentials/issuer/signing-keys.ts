@@ -28,7 +28,7 @@ export interface KeyStore {
   add(key: Omit<StoredKey, 'signsFrom'>, afterSeconds: number, isOnly: boolean): Promise<Date>
 }
 
-interface SigningKeysParts {
+interface SigningKeysDeps {
   readonly store: KeyStore
   readonly seal: SealedText
   /** Returns whether any credential needs signed tokens. Until then, no key exists. */
@@ -39,16 +39,16 @@ interface SigningKeysParts {
 export class SigningKeys implements Task {
   readonly name = 'read-signing-keys'
   readonly period = 10_000
-  readonly #parts: SigningKeysParts
+  readonly #deps: SigningKeysDeps
   #keys: readonly (StoredKey & { readonly jwk: JWK })[] = []
 
-  constructor(parts: SigningKeysParts) {
-    this.#parts = parts
+  constructor(deps: SigningKeysDeps) {
+    this.#deps = deps
   }
 
   /** Reads the keys, and creates the first one. If two nodes do so at once, both keys are published. */
   async activate(): Promise<void> {
-    const { store, seal, isUsed } = this.#parts
+    const { store, seal, isUsed } = this.#deps
     if (!isUsed()) return
     let stored = await store.list()
     if (stored.length === 0) stored = await this.#add(0, false).then(() => store.list())
@@ -88,7 +88,7 @@ export class SigningKeys implements Task {
   }
 
   async #add(afterSeconds: number, isOnly: boolean): Promise<Date> {
-    const { store, seal } = this.#parts
+    const { store, seal } = this.#deps
     const jwk = await exportJWK(
       (await generateKeyPair(ALGORITHM, { extractable: true })).privateKey,
     )

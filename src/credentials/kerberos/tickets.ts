@@ -5,12 +5,12 @@ import { execa } from 'execa'
 import { AtelierError } from '../../errors.ts'
 import type { Log } from '../../log.ts'
 import type { Task } from '../../system/task.ts'
-import type { Kept, KeptContent, KeptParts } from '../kept-credentials.ts'
+import type { Kept, KeptContent, KeptDeps } from '../kept-credentials.ts'
 import { ticketTimes } from './ticket-times.ts'
 
 const KINIT_MS = 20_000
 
-interface TicketsParts extends KeptParts {
+interface TicketsDeps extends KeptDeps {
   /** Returns the name of the credential of kind kerberos; undefined if the site has none. */
   readonly named: () => string | undefined
   readonly log: Log
@@ -20,19 +20,19 @@ interface TicketsParts extends KeptParts {
 export class Tickets implements Task {
   readonly name = 'renew-tickets'
   readonly period = 10_000
-  readonly #parts: TicketsParts
+  readonly #deps: TicketsDeps
 
-  constructor(parts: TicketsParts) {
-    this.#parts = parts
+  constructor(deps: TicketsDeps) {
+    this.#deps = deps
   }
 
   get isWanted(): boolean {
-    return this.#parts.named() !== undefined
+    return this.#deps.named() !== undefined
   }
 
   /** Stores the credential cache of a sign-in. Never throws, because the user can work without it. */
   async keep(user: string, cache: Buffer): Promise<void> {
-    const { store, named, log } = this.#parts
+    const { store, named, log } = this.#deps
     const [name, content] = [named(), await this.#contentOf(cache)]
     if (name === undefined || content === undefined) return
     await store.put(user, name, content).catch((error: unknown) => {
@@ -42,7 +42,7 @@ export class Tickets implements Task {
 
   /** Returns the user's credential cache. Throws NOT_CONNECTED, CONNECTION_LAPSED and DATABASE_UNAVAILABLE. */
   async cacheOf(user: string, name: string): Promise<Buffer> {
-    const kept = await this.#parts.store.find(user, name)
+    const kept = await this.#deps.store.find(user, name)
     const cache = kept && (await this.#open(kept))
     if (cache !== undefined && Number(ticketTimes(cache)?.end) > Date.now()) return cache
     const advice = 'Sign in to Atelier again with your Kerberos password.'
@@ -53,7 +53,7 @@ export class Tickets implements Task {
 
   /** After a failure the hold stays, so the next attempt follows half a minute later. */
   async activate(signal: AbortSignal): Promise<void> {
-    const { store, named, log } = this.#parts
+    const { store, named, log } = this.#deps
     const name = named()
     for (const kept of name === undefined ? [] : await store.due(name)) {
       if (signal.aborted || !(await store.hold(kept))) continue
@@ -72,7 +72,7 @@ export class Tickets implements Task {
   }
 
   async #open({ sealed }: Kept): Promise<Buffer | undefined> {
-    const text = sealed === null ? undefined : await this.#parts.seal.open(sealed)
+    const text = sealed === null ? undefined : await this.#deps.seal.open(sealed)
     return text === undefined ? undefined : Buffer.from(text, 'base64')
   }
 
@@ -82,7 +82,7 @@ export class Tickets implements Task {
     const { start, end, lastEnd } = times
     const renewAt = lastEnd > end ? new Date((start.getTime() + end.getTime()) / 2) : null
     return {
-      sealed: await this.#parts.seal.seal(cache.toString('base64')),
+      sealed: await this.#deps.seal.seal(cache.toString('base64')),
       renewAt,
       endsAt: lastEnd,
     }

@@ -7,7 +7,7 @@ import type { SecretForm, SecretOwner, SecretStore, StoredSecret } from './secre
 /** keep-fresh.sh finds the content of a file in base64 in the variable with this prefix. */
 const FILE_PREFIX = 'ATELIER_SECRET_FILE_'
 
-interface SecretsParts {
+interface SecretsDeps {
   readonly store: SecretStore
   readonly box: SecretBox
   /** Returns the groups of an account, with those of `named` that it is in. Throws NAME_SERVICE_UNAVAILABLE. */
@@ -19,15 +19,15 @@ interface SecretsParts {
 
 /** Keeps the secrets of users and groups. Only `ofRun` returns values. Every method throws DATABASE_UNAVAILABLE. */
 export class Secrets {
-  readonly #parts: SecretsParts
+  readonly #deps: SecretsDeps
 
-  constructor(parts: SecretsParts) {
-    this.#parts = parts
+  constructor(deps: SecretsDeps) {
+    this.#deps = deps
   }
 
   /** Lists the secrets of a user and of the user's groups, or with null those of all groups. */
   async list(user: string | null) {
-    const all = await (user === null ? this.#parts.store.list(null) : this.#available(user))
+    const all = await (user === null ? this.#deps.store.list(null) : this.#available(user))
     return all.map(({ name, group, isFile, isAutomatic, changedAt, sealed }) => {
       return {
         name,
@@ -35,14 +35,14 @@ export class Secrets {
         isFile,
         isAutomatic,
         changedAt,
-        isLost: this.#parts.box.open(sealed) === undefined,
+        isLost: this.#deps.box.open(sealed) === undefined,
       }
     })
   }
 
   /** Adds or replaces a secret. Throws BAD_REQUEST. */
   async set(owner: SecretOwner, form: SecretForm, value: Buffer): Promise<void> {
-    const { store, box } = this.#parts
+    const { store, box } = this.#deps
     const others = (await store.list(owner.user)).filter(
       ({ group, name }) => group === owner.group && name !== form.name,
     )
@@ -57,7 +57,7 @@ export class Secrets {
 
   /** Deletes a secret. Throws NOT_FOUND. */
   async remove(owner: SecretOwner, name: string): Promise<void> {
-    if (await this.#parts.store.remove(owner, name)) return
+    if (await this.#deps.store.remove(owner, name)) return
     throw new AtelierError(
       'NOT_FOUND',
       `${owner.group === null ? 'You have' : 'This group has'} no secret of this name.`,
@@ -71,7 +71,7 @@ export class Secrets {
   ): Promise<{ variables: Variables; files: readonly string[] }> {
     const secrets = secretsOfRun(await this.#available(user), own)
     const entries = secrets.map(({ name, group, sealed, isFile }) => {
-      const value = this.#parts.box.open(sealed)
+      const value = this.#deps.box.open(sealed)
       if (value !== undefined)
         return isFile ? [FILE_PREFIX + name, value.toString('base64')] : [name, value.toString()]
       const cure =
@@ -90,9 +90,9 @@ export class Secrets {
   }
 
   async #available(user: string): Promise<readonly StoredSecret[]> {
-    const all = await this.#parts.store.list(user)
+    const all = await this.#deps.store.list(user)
     const named = [...new Set(all.flatMap(({ group }) => group ?? []))]
-    const groups = named.length === 0 ? [] : await this.#parts.groupsOf(user, named)
+    const groups = named.length === 0 ? [] : await this.#deps.groupsOf(user, named)
     return all.filter(({ group }) => group === null || groups?.includes(group))
   }
 }

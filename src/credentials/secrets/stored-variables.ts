@@ -11,7 +11,7 @@ export interface VariableCodec {
   opened<T extends { readonly environment: Variables }>(request: T): T
 }
 
-interface StoredVariablesParts {
+interface StoredVariablesDeps {
   readonly box: SecretBox
   /** Replaces the variables of the jobs and schedules that have some in clear text. */
   readonly rewrite: (
@@ -25,23 +25,23 @@ export class StoredVariables implements VariableCodec, Task {
   readonly name = 'encrypt-variables'
   /** Shorter than SWEEP_MS, so that a failed sweep is retried soon. */
   readonly period = 30_000
-  readonly #parts: StoredVariablesParts
+  readonly #deps: StoredVariablesDeps
   #sweptAt = -Infinity
 
-  constructor(parts: StoredVariablesParts) {
-    this.#parts = parts
+  constructor(deps: StoredVariablesDeps) {
+    this.#deps = deps
   }
 
   stored<T extends { readonly environment: Variables }>(request: T): T {
-    return { ...request, environment: this.#parts.box.sealVariables(request.environment) }
+    return { ...request, environment: this.#deps.box.sealVariables(request.environment) }
   }
 
   opened<T extends { readonly environment: Variables }>(request: T): T {
-    return { ...request, environment: this.#parts.box.openVariables(request.environment) }
+    return { ...request, environment: this.#deps.box.openVariables(request.environment) }
   }
 
   async activate(signal: AbortSignal): Promise<void> {
-    const { box, rewrite } = this.#parts
+    const { box, rewrite } = this.#deps
     if (performance.now() - this.#sweptAt < SWEEP_MS) return
     await rewrite((variables) => box.sealVariables(variables), signal)
     this.#sweptAt = performance.now()

@@ -39,7 +39,7 @@ interface Plan {
  * root it needs an `account` to run as.
  */
 export class EmbeddedPostgres {
-  readonly #parts
+  readonly #deps
   readonly #account: ServerAccount | undefined
   #lock: ProcessLock | undefined
   #process: ServerProcess | undefined
@@ -51,7 +51,7 @@ export class EmbeddedPostgres {
     readonly log: Log
     readonly account?: ServerAccount | undefined
   }) {
-    this.#parts = options
+    this.#deps = options
     this.#account = isRoot() ? options.account : undefined
   }
 
@@ -92,7 +92,7 @@ export class EmbeddedPostgres {
 
   async #plan(signal: AbortSignal | undefined): Promise<Plan> {
     const account = this.#account
-    const directory = await prepareDirectory(this.#parts.directory, account)
+    const directory = await prepareDirectory(this.#deps.directory, account)
     // A second supervisor would stop the server of the first one.
     this.#lock ??= new ProcessLock({
       file: directory.lock,
@@ -124,11 +124,11 @@ export class EmbeddedPostgres {
     if (postmaster.argv.join('\0') === plan.argv.join('\0')) {
       const version = await awaitAnswer({ ...plan, ...process, patience: 5000 })
       if (version === plan.tree.version) {
-        this.#parts.log.info({ pid, version }, 'adopted the running Postgres')
+        this.#deps.log.info({ pid, version }, 'adopted the running Postgres')
         return this.#keep(process)
       }
     }
-    this.#parts.log.warn({ pid }, 'stopping an old Postgres server with different settings')
+    this.#deps.log.warn({ pid }, 'stopping an old Postgres server with different settings')
     await stopServer(process)
     return undefined
   }
@@ -138,7 +138,7 @@ export class EmbeddedPostgres {
     await this.#prepareData(plan)
     await awaitOrphans(directory.data)
     if (await removeStaleFiles(directory)) {
-      this.#parts.log.warn('Postgres was not shut down normally and is recovering')
+      this.#deps.log.warn('Postgres was not shut down normally and is recovering')
     }
     const server = await spawnServer({
       argv: plan.argv,
@@ -151,7 +151,7 @@ export class EmbeddedPostgres {
       const words = await server.words()
       throw new Error(`Postgres failed to start: ${words || 'its log is empty'}`)
     }
-    this.#parts.log.info({ pid: server.pid, version }, 'started Postgres')
+    this.#deps.log.info({ pid: server.pid, version }, 'started Postgres')
     return server
   }
 
@@ -159,7 +159,7 @@ export class EmbeddedPostgres {
     const version = await dataVersion(directory.data)
     const major = tree.version.split('.')[0]
     if (version === undefined) {
-      this.#parts.log.info({ directory: directory.root }, 'creating the database')
+      this.#deps.log.info({ directory: directory.root }, 'creating the database')
       await initializeData({ tree, directory, account: this.#account, signal })
     } else if (version !== major) {
       throw new Error(
@@ -181,7 +181,7 @@ export class EmbeddedPostgres {
 
   #trimLog(file: string): void {
     trimServerLog(file, SERVER_LOG_LIMIT).catch((error: unknown) => {
-      this.#parts.log.warn({ error }, 'cannot shorten the log of Postgres')
+      this.#deps.log.warn({ error }, 'cannot shorten the log of Postgres')
     })
   }
 }

@@ -27,7 +27,7 @@ export type ReadDocument = (
   maxBytes: number,
 ) => Promise<Attachment | keyof typeof WITHHELD | 'too large'>
 
-interface MailParts {
+interface MailDeps {
   readonly store: QueueStore<MailDelivery>
   readonly outbox: Pick<Outbox, 'add' | 'addressOf'>
   readonly live: Pick<LiveConfig, 'config'>
@@ -37,8 +37,8 @@ interface MailParts {
 }
 
 /** Returns the task that sends the queued mails. */
-export function mailQueue(parts: MailParts): DeliveryQueue<MailDelivery> {
-  const { store, live, outbox, log } = parts
+export function mailQueue(deps: MailDeps): DeliveryQueue<MailDelivery> {
+  const { store, live, outbox, log } = deps
   return new DeliveryQueue({
     name: 'deliver-mail',
     noun: 'mail',
@@ -46,7 +46,7 @@ export function mailQueue(parts: MailParts): DeliveryQueue<MailDelivery> {
     atOnce: AT_ONCE,
     isOn: () => live.config.mail.host !== undefined,
     store,
-    attempt: (mail, signal) => unlessAborted(attempt(parts, mail), signal),
+    attempt: (mail, signal) => unlessAborted(attempt(deps, mail), signal),
     async beforeGivingUp({ id, user, job, reader, subject }, problem) {
       if (reader === null) return
       const lines = [`${reader} did not get the document. ${problem}`]
@@ -63,20 +63,20 @@ export function mailQueue(parts: MailParts): DeliveryQueue<MailDelivery> {
   })
 }
 
-async function attempt(parts: MailParts, mail: MailDelivery): Promise<Attempt> {
+async function attempt(deps: MailDeps, mail: MailDelivery): Promise<Attempt> {
   const { id, user, reader, job, subject, body: text, createdAt: date } = mail
-  if (parts.isLocked(user)) return OF_LOCKED_USER
-  const own = await parts.outbox.addressOf(user)
+  if (deps.isLocked(user)) return OF_LOCKED_USER
+  const own = await deps.outbox.addressOf(user)
   const message = { id, date, subject, text }
   if (reader !== null && job !== null)
-    return sendDocument(parts, { user, job, reader }, { ...message, to: reader, replyTo: own })
+    return sendDocument(deps, { user, job, reader }, { ...message, to: reader, replyTo: own })
   return own === undefined
     ? refusal(NO_ADDRESS)
-    : sendMail(parts.live.config, { ...message, to: own })
+    : sendMail(deps.live.config, { ...message, to: own })
 }
 
 async function sendDocument(
-  { live: { config }, readDocument }: MailParts,
+  { live: { config }, readDocument }: MailDeps,
   source: Parameters<ReadDocument>[0],
   message: Message,
 ): Promise<Attempt> {

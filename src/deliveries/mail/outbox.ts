@@ -3,7 +3,7 @@ import type { LiveConfig } from '../../config/live-config.ts'
 import { addressOf } from './addresses.ts'
 import { type MailStore, type NewMail, WARNING_KINDS } from './mail.ts'
 
-interface OutboxParts {
+interface OutboxDeps {
   readonly store: Pick<MailStore, 'add' | 'settingsOf'>
   readonly live: Pick<LiveConfig, 'config'>
   /** Called for each new mail. */
@@ -12,19 +12,19 @@ interface OutboxParts {
 
 /** Queues mails within the limits of their users. Every method throws DATABASE_UNAVAILABLE. */
 export class Outbox {
-  readonly #parts: OutboxParts
+  readonly #deps: OutboxDeps
 
-  constructor(parts: OutboxParts) {
-    this.#parts = parts
+  constructor(deps: OutboxDeps) {
+    this.#deps = deps
   }
 
   async addressOf(user: string): Promise<string | undefined> {
-    const { store, live } = this.#parts
+    const { store, live } = this.#deps
     return addressOf(user, (await store.settingsOf(user)).email, live.config)
   }
 
   async add({ occasion, user, kind, subject, lines, page, document }: NewMail): Promise<void> {
-    const { store, live, deliver } = this.#parts
+    const { store, live, deliver } = this.#deps
     const { public_url: site } = live.config.routing
     const { reader = null, job = null } = document ?? {}
     const id = createHash('sha256')

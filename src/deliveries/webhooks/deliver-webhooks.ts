@@ -10,7 +10,7 @@ const LEASE_MS = 30_000
 /** The receiver does not want this webhook any more (RFC 9110, 15.5.11). */
 const GONE = 410
 
-interface WebhookParts {
+interface WebhookDeps {
   readonly store: DeliveryStore
   readonly secrets: Pick<WebhookSecrets, 'of'>
   /** Returns the JSON to send for a job. */
@@ -31,7 +31,7 @@ export function webhookQueue({
   isLocked,
   userAgent,
   log,
-}: WebhookParts): DeliveryQueue<WebhookDelivery> {
+}: WebhookDeps): DeliveryQueue<WebhookDelivery> {
   return new DeliveryQueue({
     name: 'deliver-webhooks',
     noun: 'webhook',

@@ -17,7 +17,7 @@ export interface SentWebhook {
  * Sends a signed message once, with a timeout of 10 s and without following redirects. Only the
  * status of the response is read. Throws only the reason of `signal`.
  */
-export async function sendWebhook(parts: {
+export async function sendWebhook(deps: {
   readonly url: string
   readonly message: SignedMessage
   readonly secrets: readonly Buffer[]
@@ -28,13 +28,13 @@ export async function sendWebhook(parts: {
   readonly lookup?: Lookup
   readonly timeout?: number
 }): Promise<SentWebhook> {
-  const { url: text, message, secrets, hosts, signal, timeout = TIMEOUT_MS } = parts
+  const { url: text, message, secrets, hosts, signal, timeout = TIMEOUT_MS } = deps
   // An administrator may have removed the host from the list since the job was submitted.
   const problem = webhookProblem(text, hosts)
   if (problem !== undefined) return { status: null, problem: `The webhook ${problem}.` }
   const agent = isListed(new URL(text), hosts)
     ? new Agent({ pipelining: 0, connect: { timeout } })
-    : guardedAgent({ timeout, ...(parts.lookup && { lookup: parts.lookup }) })
+    : guardedAgent({ timeout, ...(deps.lookup && { lookup: deps.lookup }) })
   const limit = AbortSignal.timeout(timeout)
   try {
     const { statusCode: status } = await request(text, {
@@ -43,7 +43,7 @@ export async function sendWebhook(parts: {
       signal: AbortSignal.any([signal, limit]),
       headers: {
         'content-type': 'application/json',
-        'user-agent': parts.userAgent,
+        'user-agent': deps.userAgent,
         ...signatureHeaders(message, secrets),
       },
       body: message.body,

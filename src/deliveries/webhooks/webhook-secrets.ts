@@ -21,10 +21,10 @@ export interface SecretStore {
  * random seed in the database, so neither alone reveals them.
  */
 export class WebhookSecrets {
-  readonly #parts
+  readonly #deps
 
-  constructor(parts: { store: SecretStore; clusterKey: KeySource }) {
-    this.#parts = parts
+  constructor(deps: { store: SecretStore; clusterKey: KeySource }) {
+    this.#deps = deps
   }
 
   /**
@@ -32,16 +32,16 @@ export class WebhookSecrets {
    * the previous one.
    */
   async of(user: string): Promise<readonly [Buffer, ...Buffer[]]> {
-    return this.#derived(user, await this.#parts.store.of(user))
+    return this.#derived(user, await this.#deps.store.of(user))
   }
 
   async replace(user: string): Promise<readonly [Buffer, ...Buffer[]]> {
-    return this.#derived(user, await this.#parts.store.replace(user))
+    return this.#derived(user, await this.#deps.store.replace(user))
   }
 
   #derived(user: string, { seed, before }: SecretSeeds): readonly [Buffer, ...Buffer[]] {
     const secretOf = (from: string) =>
-      this.#parts.clusterKey.derive(`webhooks ${JSON.stringify([user, from])}`)
+      this.#deps.clusterKey.derive(`webhooks ${JSON.stringify([user, from])}`)
     return before === null ? [secretOf(seed)] : [secretOf(seed), secretOf(before)]
   }
 }

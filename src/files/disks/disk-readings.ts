@@ -10,7 +10,7 @@ const FRESH_MS = { page: 15_000, warned: 60_000, calm: 5 * 60_000, helper: 30 * 
 const REST_MS = 10 * 60_000
 
 /** Reads the disk use of users as their accounts, and only when they ask. `runAs` returns the output so far at its limit. */
-export function diskReadings(parts: {
+export function diskReadings(deps: {
   readonly store: ReturnType<typeof diskStore<DiskUse>>
   readonly runAs: RunAs
   readonly program: () => string | undefined
@@ -20,11 +20,11 @@ export function diskReadings(parts: {
   readonly log: Pick<Log, 'warn'>
   readonly now?: () => number
 }) {
-  const { store, runAs, program, helpers, log, now = () => performance.now() } = parts
+  const { store, runAs, program, helpers, log, now = () => performance.now() } = deps
   /** This node's last attempt for each user. `at` is infinite while it runs, and in the future during a rest. */
   const attempts = new Map<string, { at: number; done: Promise<void> }>()
   const read = async (user: string): Promise<number> => {
-    const printed = await runAs(user, diskScript(program(), parts.teamsDirectory))
+    const printed = await runAs(user, diskScript(program(), deps.teamsDirectory))
     const use = parseDiskUse(printed)
     if (use === undefined) return REST_MS
     if (program() !== undefined && use.bytes === null)

@@ -27,7 +27,7 @@ import { changeHead, ownHead } from './session-answers.ts'
 
 const START_LIST = /^\/ide-files\/start\/([\w-]+)$/
 
-interface IdeFilesParts {
+interface IdeFilesDeps {
   readonly shared: Pick<SharedFiles, 'ids' | 'startOf' | 'open' | 'isAbsent'>
   readonly signIns: Pick<SignIns, 'visitor'>
   readonly sessions: Pick<SessionCache, 'get' | 'all'>
@@ -40,11 +40,11 @@ interface IdeFilesParts {
  * `/s/~<user>/<id>/…` is for one user, and its bytes come from that user's sessions.
  */
 export class IdeFiles implements DataPlane {
-  readonly #parts: IdeFilesParts
+  readonly #deps: IdeFilesDeps
   readonly #serve: RequestListener
 
-  constructor(parts: IdeFilesParts) {
-    this.#parts = parts
+  constructor(deps: IdeFilesDeps) {
+    this.#deps = deps
     const app = new Koa()
     app.silent = true
     app.use((ctx) =>
@@ -66,7 +66,7 @@ export class IdeFiles implements DataPlane {
   /** Passes a request to the session proxy. A request for a page also offers the addresses to the session. */
   readonly handle: DataPlane['handle'] = (request, response) => {
     if (request.url?.startsWith(OWN_FILES)) return this.#serve(request, response)
-    const { proxy, shared } = this.#parts
+    const { proxy, shared } = this.#deps
     const user = this.#userOfPage(request)
     if (user === undefined) return proxy.handle(request, response)
     void shared.ids().then((ids) => {
@@ -76,13 +76,13 @@ export class IdeFiles implements DataPlane {
   }
 
   readonly upgrade: DataPlane['upgrade'] = (request, socket, head) =>
-    this.#parts.proxy.upgrade(request, socket, head)
+    this.#deps.proxy.upgrade(request, socket, head)
 
   /** Returns the owner of the session whose page a browser requests; undefined if the page gets no offer. */
   #userOfPage(request: IncomingMessage): string | undefined {
     // The node that the browser has reached decides.
     if (!isNavigation(request) || request.headers[HOP_HEADER] !== undefined) return undefined
-    return this.#parts.sessions.get(sessionOfPath(request.url ?? '') ?? '')?.user
+    return this.#deps.sessions.get(sessionOfPath(request.url ?? '') ?? '')?.user
   }
 
   async #answer(ctx: Context): Promise<void> {
@@ -93,7 +93,7 @@ export class IdeFiles implements DataPlane {
     if (address === undefined || isOpenedFromOutside(ctx.req)) throw new AtelierError('NOT_FOUND')
     if (address.owner !== undefined) return this.#askSession(ctx, address)
     if (await this.#sendShared(ctx, address)) return
-    if (this.#parts.shared.isAbsent(address.id, decoded(address.path))) {
+    if (this.#deps.shared.isAbsent(address.id, decoded(address.path))) {
       throw new AtelierError('NOT_FOUND')
     }
     // Only a session has the file. No byte of a session may be cached under the shared address.
@@ -103,7 +103,7 @@ export class IdeFiles implements DataPlane {
   }
 
   async #listStart(ctx: Context, ide: string): Promise<void> {
-    const { shared, signIns } = this.#parts
+    const { shared, signIns } = this.#deps
     const isOffered = (await signIns.visitor(ctx.req)) !== undefined
     ctx.set('cache-control', 'no-store')
     ctx.body = isOffered ? (await shared.startOf(ide)).map((file) => IDE_FILES + file) : []
@@ -113,7 +113,7 @@ export class IdeFiles implements DataPlane {
   async #sendShared(ctx: Context, { id, path }: FileAddress): Promise<boolean> {
     const accepted = ENCODINGS.find((each) => ctx.acceptsEncodings(each) === each)
     const name = decoded(path)
-    const opened = await this.#parts.shared.open(id, name, accepted ?? 'gzip')
+    const opened = await this.#deps.shared.open(id, name, accepted ?? 'gzip')
     if (opened === undefined) return false
     const stream = opened.file.createReadStream()
     if (ctx.res.destroyed) stream.destroy()
@@ -132,7 +132,7 @@ export class IdeFiles implements DataPlane {
   }
 
   async #askSession(ctx: Context, address: FileAddress): Promise<void> {
-    const { sessions, proxy } = this.#parts
+    const { sessions, proxy } = this.#deps
     const user = await this.#userOf(ctx)
     if (address.owner !== ownPrefix(user)) throw new AtelierError('NOT_FOUND')
     const [first, second] = sessionsToAsk(sessions.all(), user, ctx.headers).slice(address.tried)
@@ -145,7 +145,7 @@ export class IdeFiles implements DataPlane {
   }
 
   async #userOf(ctx: Context): Promise<string> {
-    const visitor = await this.#parts.signIns.visitor(ctx.req)
+    const visitor = await this.#deps.signIns.visitor(ctx.req)
     if (visitor === undefined) throw new AtelierError('NOT_SIGNED_IN')
     return visitor.user
   }

@@ -35,7 +35,7 @@ const NO_SESSION = '-'
  */
 const CONNECTION = Symbol('connection')
 
-interface ApiForwarderParts {
+interface ApiForwarderDeps {
   /** The name of this node. */
   readonly node: string
   readonly peers: Peers
@@ -58,16 +58,16 @@ interface Forwarding {
 
 /** Forwards API requests that only another node can answer, through @fastify/http-proxy. */
 export class ApiForwarder {
-  readonly #parts: ApiForwarderParts
+  readonly #deps: ApiForwarderDeps
   readonly #failures: Failures
   readonly #forwardings = new WeakMap<object, Forwarding>()
   readonly #app = Fastify({
     frameworkErrors: (error, request, reply) => this.#fail(request, reply, error),
   })
 
-  constructor(parts: ApiForwarderParts) {
-    this.#parts = parts
-    this.#failures = new Failures(parts)
+  constructor(deps: ApiForwarderDeps) {
+    this.#deps = deps
+    this.#failures = new Failures(deps)
   }
 
   /** Prepares to forward requests; does not listen. */
@@ -118,7 +118,7 @@ export class ApiForwarder {
    * sent as responses.
    */
   toNode(request: IncomingMessage, response: ServerResponse, nodeOf: () => string): void {
-    const { peers, peerTargets } = this.#parts
+    const { peers, peerTargets } = this.#deps
     const resolve = (): PeerTarget => {
       const name = nodeOf()
       const peer = peers.get(name)
@@ -146,7 +146,7 @@ export class ApiForwarder {
     response: ServerResponse,
     held: Held,
   ): PeerTarget | undefined {
-    const { node, peers, peerTargets, hops } = this.#parts
+    const { node, peers, peerTargets, hops } = this.#deps
     try {
       const peer = holderOf(held, { node, ...forwardingOf(request, held.id, hops), peers })
       return peer && peerTargets.of(peer)
@@ -163,7 +163,7 @@ export class ApiForwarder {
     hooks: FastifyReplyFromHooks,
   ): Promise<FastifyReply> {
     const forwarding = this.#forwardingOf(raw)
-    const { peers, clientOf, waitTimes } = this.#parts
+    const { peers, clientOf, waitTimes } = this.#deps
     const sent = Buffer.isBuffer(body) && { body, contentType: 'application/octet-stream' }
     const send = async (attempt: number): Promise<void> => {
       if (reply.raw.destroyed) throw new AtelierError('CLIENT_GONE')

@@ -17,7 +17,7 @@ const REPEATABLE_BYTES = 64 * 1024
 const CHECK_EVERY_MS = 3000
 
 /** One request and its destination. */
-interface ExchangeParts {
+interface ExchangeDeps {
   readonly request: IncomingMessage
   readonly response: ServerResponse
   readonly target: Target
@@ -42,7 +42,7 @@ interface ExchangeParts {
  * connection if the IDE fails.
  */
 export class Exchange implements Dispatcher.DispatchHandler {
-  readonly #parts: ExchangeParts
+  readonly #deps: ExchangeDeps
   readonly #onClientGone = (): void => this.#abortIfUnfinished()
   #controller: Dispatcher.DispatchController | undefined
   #isClientGone = false
@@ -56,12 +56,12 @@ export class Exchange implements Dispatcher.DispatchHandler {
   /** The browser's connection while the response is held back; null if an earlier response still uses it. */
   #corked: Socket | null | undefined
 
-  constructor(parts: ExchangeParts) {
-    this.#parts = parts
+  constructor(deps: ExchangeDeps) {
+    this.#deps = deps
   }
 
   get target(): Target {
-    return this.#parts.target
+    return this.#deps.target
   }
 
   /** True once part of the request may have been sent. */
@@ -81,7 +81,7 @@ export class Exchange implements Dispatcher.DispatchHandler {
 
   /** Sends the request once, without retries. */
   start(): void {
-    const { request, response, target, path, headers, body } = this.#parts
+    const { request, response, target, path, headers, body } = this.#deps
     response.on('close', this.#onClientGone)
     if (response.destroyed || request.socket.destroyed) {
       this.#abortIfUnfinished()
@@ -99,7 +99,7 @@ export class Exchange implements Dispatcher.DispatchHandler {
 
   onRequestStart(controller: Dispatcher.DispatchController): void {
     this.#controller = controller
-    const { request, body } = this.#parts
+    const { request, body } = this.#deps
     if (this.#isClientGone) controller.abort(new AtelierError('CLIENT_GONE'))
     // Not earlier: a listener makes the body flow, and undici only now begins to read it.
     else if (body === undefined && hasBody(request)) request.on('data', noteSpent)
@@ -116,7 +116,7 @@ export class Exchange implements Dispatcher.DispatchHandler {
       return
     }
     if (statusCode < 200) return
-    const { response, target, onUsed } = this.#parts
+    const { response, target, onUsed } = this.#deps
     target.reachable = true
     const refusal = target.refusalOf?.(statusCode, headers)
     if (refusal !== undefined) {
@@ -134,7 +134,7 @@ export class Exchange implements Dispatcher.DispatchHandler {
   }
 
   #begin(statusCode: number, received: IncomingHttpHeaders): void {
-    const { request, response, target, cookie, headers: sent } = this.#parts
+    const { request, response, target, cookie, headers: sent } = this.#deps
     const headers = target.responseHeaders(
       received,
       request.headers.host,
@@ -160,13 +160,13 @@ export class Exchange implements Dispatcher.DispatchHandler {
 
   /** Holds back the response, so that the headers leave in one piece with the data that has arrived with them. */
   #hold(): void {
-    this.#corked = this.#parts.response.socket
+    this.#corked = this.#deps.response.socket
     this.#corked?.cork()
     afterReads(() => this.#release())
   }
 
   #release(): void {
-    const { response } = this.#parts
+    const { response } = this.#deps
     const socket = this.#corked
     if (socket === undefined) return
     this.#corked = undefined
@@ -177,7 +177,7 @@ export class Exchange implements Dispatcher.DispatchHandler {
   }
 
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
-    const { response, target } = this.#parts
+    const { response, target } = this.#deps
     this.#hasData = true
     this.#bytesLeft -= chunk.length
     if (response.destroyed || response.writableEnded) return
@@ -190,13 +190,13 @@ export class Exchange implements Dispatcher.DispatchHandler {
   }
 
   onResponseEnd(): void {
-    if (this.#isSuccessful) this.#parts.onUsed()
+    if (this.#isSuccessful) this.#deps.onUsed()
     this.#isComplete = true
-    if (this.#corked === undefined) this.#parts.response.end()
+    if (this.#corked === undefined) this.#deps.response.end()
   }
 
   onResponseError(_controller: unknown, error: unknown): void {
-    const { response, onFailed } = this.#parts
+    const { response, onFailed } = this.#deps
     if (response.writableEnded || this.#isComplete) return
     if (this.#hasBegun) {
       // If no byte of a response arrives, browsers repeat the request.
@@ -211,7 +211,7 @@ export class Exchange implements Dispatcher.DispatchHandler {
   }
 
   #abortIfUnfinished(): void {
-    if (this.#parts.response.writableFinished) return
+    if (this.#deps.response.writableFinished) return
     this.#isClientGone = true
     this.#controller?.abort(new AtelierError('CLIENT_GONE'))
   }

@@ -15,18 +15,18 @@ const LOG_AGAIN_MS = 60_000
  * logged only once.
  */
 export class Failures {
-  readonly #parts
+  readonly #deps
   readonly #homeOf: (request: IncomingMessage) => string | undefined
   #balancerLoggedAt = -Infinity
 
-  constructor(parts: {
+  constructor(deps: {
     readonly log: Log
     readonly hops: Pick<SealedHops, 'open'>
     /** Returns the address of Atelier for a request to the own address of a web app, if it is known. */
     readonly homeOf?: (request: IncomingMessage) => string | undefined
   }) {
-    this.#parts = parts
-    this.#homeOf = parts.homeOf ?? (() => undefined)
+    this.#deps = deps
+    this.#homeOf = deps.homeOf ?? (() => undefined)
   }
 
   /**
@@ -41,13 +41,13 @@ export class Failures {
       return
     }
     if (code === 'INTERNAL') {
-      this.#parts.log.error({ err, ...nameOf(target) }, 'a request to a session failed')
+      this.#deps.log.error({ err, ...nameOf(target) }, 'a request to a session failed')
     } else if (isUnreachable(code) && target?.reachable === true) {
       target.reachable = false
       const what = target.peer
         ? 'another node does not respond'
         : 'the IDE of a session does not respond'
-      this.#parts.log.warn({ err, code, ...nameOf(target) }, what)
+      this.#deps.log.warn({ err, code, ...nameOf(target) }, what)
     }
     if (code === 'UPGRADE_LOST') this.#logBalancer()
     this.mark(request, response, code)
@@ -68,13 +68,13 @@ export class Failures {
     const now = performance.now()
     if (now - this.#balancerLoggedAt < LOG_AGAIN_MS) return
     this.#balancerLoggedAt = now
-    this.#parts.log.warn(
+    this.#deps.log.warn(
       'WebSocket requests arrive without their Upgrade header, so IDEs cannot work. Configure the load balancer to use HTTP/1.1 and to forward the headers Upgrade and Connection, as in nginx/snippets/atelier-proxy.conf.',
     )
   }
 
   #isFromPeer(request: IncomingMessage): boolean {
-    return tryOr(() => this.#parts.hops.open(request) !== undefined, false)
+    return tryOr(() => this.#deps.hops.open(request) !== undefined, false)
   }
 }
 

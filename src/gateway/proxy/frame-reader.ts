@@ -24,7 +24,7 @@ interface PendingFrame {
   filled: number
 }
 
-interface FrameReaderParts {
+interface FrameReaderDeps {
   /** The number of payload bytes to report. */
   readonly startBytes: number
   /** Called at the header of each message. If it returns false, the reader skips the message. */
@@ -38,15 +38,15 @@ interface FrameReaderParts {
  * with offsets and allocates nothing for a message that it skips.
  */
 export class FrameReader {
-  readonly #parts: FrameReaderParts
+  readonly #deps: FrameReaderDeps
   /** The beginning of a header at the end of the previous chunk. */
   #cutHeader: Buffer | undefined
   #pending: PendingFrame | undefined
   /** The number of payload bytes until the next header. */
   #left = 0
 
-  constructor(parts: FrameReaderParts) {
-    this.#parts = parts
+  constructor(deps: FrameReaderDeps) {
+    this.#deps = deps
   }
 
   /** Parses the next bytes. The reader keeps no reference to `chunk`. */
@@ -73,7 +73,7 @@ export class FrameReader {
   }
 
   #beginFrame(bytes: Buffer, from: number, size: number): void {
-    const { startBytes, isWanted, onFrame } = this.#parts
+    const { startBytes, isWanted, onFrame } = this.#deps
     const first = bytes[from] ?? 0
     const length = payloadLength(bytes, from)
     this.#left = length
@@ -101,7 +101,7 @@ export class FrameReader {
     pending.filled = end
     if (end === frame.start.length) {
       this.#pending = undefined
-      this.#parts.onFrame(frame)
+      this.#deps.onFrame(frame)
     }
     return count
   }

@@ -10,7 +10,7 @@ import {
   type Destination,
   parseRoute,
   resolveTarget,
-  type RouteParts,
+  type RouteDeps,
   type SessionRoute,
 } from './route.ts'
 import { AttemptError, type WaitTimes, withRetries } from '../../nodes/peers/known-peers.ts'
@@ -23,7 +23,7 @@ import { BriefSet } from '../../system/brief-set.ts'
  */
 const REFUSED_METHODS = new Set(['CONNECT', 'TRACE'])
 
-interface RequestForwarderParts extends RouteParts {
+interface RequestForwarderDeps extends RouteDeps {
   readonly server: Server
   readonly clientOf: (request: IncomingMessage) => Client
   readonly failures: Failures
@@ -36,14 +36,14 @@ interface RequestForwarderParts extends RouteParts {
  * time of a small request (bench/README.md).
  */
 export class RequestForwarder {
-  readonly #parts: RequestForwarderParts
+  readonly #deps: RequestForwarderDeps
   /** Responses from other nodes that are not complete, with the id of their session. */
   readonly #open = new BriefSet<{ id: string; response: ServerResponse; exchange: Exchange }>()
   #app: FastifyInstance | undefined
   #handler: ((request: IncomingMessage, response: ServerResponse) => void) | undefined
 
-  constructor(parts: RequestForwarderParts) {
-    this.#parts = parts
+  constructor(deps: RequestForwarderDeps) {
+    this.#deps = deps
   }
 
   /** Builds the Fastify application, which never listens itself. */
@@ -51,7 +51,7 @@ export class RequestForwarder {
     const app: FastifyInstance = Fastify({
       serverFactory: (handler) => {
         this.#handler = handler
-        return this.#parts.server
+        return this.#deps.server
       },
       exposeHeadRoutes: false,
       frameworkErrors: (_error, request, reply) => {
@@ -116,7 +116,7 @@ export class RequestForwarder {
         sendAnswer(request, response, redirectAnswer(308, route.location))
         return
       }
-      const destination = await resolveTarget(request, 'request', route, this.#parts)
+      const destination = await resolveTarget(request, 'request', route, this.#deps)
       target = destination.target
       const leave = destination.admission.follow(() => response.destroy())
       response.on('close', leave)
@@ -128,13 +128,13 @@ export class RequestForwarder {
       const send = (isFirst: boolean): void => {
         const onFailed = (error: AtelierError): void => {
           if (isFirst && isDroppedByApp(request, destination.target, error)) send(false)
-          else this.#parts.failures.send(request, response, error, destination.target)
+          else this.#deps.failures.send(request, response, error, destination.target)
         }
         this.#exchange(request, response, destination, onFailed, { cookie }).start()
       }
       send(true)
     } catch (error) {
-      this.#parts.failures.send(request, response, error, target)
+      this.#deps.failures.send(request, response, error, target)
     }
   }
 
@@ -148,7 +148,7 @@ export class RequestForwarder {
     route: SessionRoute,
     first: Destination,
   ): Promise<void> {
-    const { peers, failures, waitTimes } = this.#parts
+    const { peers, failures, waitTimes } = this.#deps
     let destination = first
     markForwarded(response)
     try {
@@ -156,7 +156,7 @@ export class RequestForwarder {
       const send = async (attempt: number): Promise<void> => {
         if (response.destroyed) throw new AtelierError('CLIENT_GONE')
         if (attempt > 1) {
-          destination = await resolveTarget(request, 'request', route, this.#parts)
+          destination = await resolveTarget(request, 'request', route, this.#deps)
         }
         await this.#send(request, response, destination, body)
       }
@@ -215,7 +215,7 @@ export class RequestForwarder {
       response,
       target,
       path,
-      headers: target.requestHeaders(request, this.#parts.clientOf(request), session.id),
+      headers: target.requestHeaders(request, this.#deps.clientOf(request), session.id),
       body: more.body,
       cookie: more.cookie,
       onUsed: () => isUse && used(),
@@ -225,7 +225,7 @@ export class RequestForwarder {
 
   #fail({ raw }: FastifyRequest, reply: FastifyReply, error: unknown): void {
     reply.hijack()
-    this.#parts.failures.send(raw, reply.raw, error)
+    this.#deps.failures.send(raw, reply.raw, error)
   }
 }
 

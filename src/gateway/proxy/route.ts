@@ -191,7 +191,7 @@ export interface Destination {
 
 const SSH_USE: Destination['signs'] = { isUse: () => false, isUseFrame: isSshUse }
 
-export interface RouteParts {
+export interface RouteDeps {
   readonly access: Pick<SessionAccess, 'admit' | 'admitToApp'>
   readonly sshAccess: Pick<SshAccess, 'admit'>
   readonly facts: SessionFacts
@@ -213,16 +213,16 @@ export async function resolveTarget(
   request: IncomingMessage,
   kind: 'request' | 'upgrade',
   route: SessionRoute,
-  parts: RouteParts,
+  deps: RouteDeps,
 ): Promise<Destination> {
-  const { facts, peers, apps, targets, peerTargets, activity } = parts
-  const { isForwarded, isRelay } = forwardingOf(request, route.id, parts.hops)
-  let admission = await admit(request, route, kind, parts)
+  const { facts, peers, apps, targets, peerTargets, activity } = deps
+  const { isForwarded, isRelay } = forwardingOf(request, route.id, deps.hops)
+  let admission = await admit(request, route, kind, deps)
   if (admission.session.state === 'Starting') {
     // Another node may already know about the end of the start. If the database is unavailable, use
     // the known state.
     await peers.refresh(route.id).catch(() => undefined)
-    admission = await admit(request, route, kind, parts)
+    admission = await admit(request, route, kind, deps)
   }
   const { session } = admission
   const hop = nextHop(session, { node: facts.node, isForwarded, isRelay, peers })
@@ -257,7 +257,7 @@ function admit(
   request: IncomingMessage,
   route: SessionRoute,
   kind: 'request' | 'upgrade',
-  { access, sshAccess }: RouteParts,
+  { access, sshAccess }: RouteDeps,
 ): Promise<Admission | SshAdmission> {
   if (kind === 'upgrade' && route.kind === 'session' && isSshPath(route.rest))
     return sshAccess.admit(request, route.id)

@@ -8,7 +8,7 @@ import { hasBody } from '../http-server.ts'
 import { Failures } from './failures.ts'
 import { RequestForwarder } from './request-forwarder.ts'
 import { WAIT_TIMES, type WaitTimes } from '../../nodes/peers/known-peers.ts'
-import type { RouteParts } from './route.ts'
+import type { RouteDeps } from './route.ts'
 import { SessionTargets } from './targets.ts'
 import { responseOn } from './tunnel.ts'
 import { Upgrades, type UpgradeTimes } from './upgrade.ts'
@@ -23,7 +23,7 @@ const LULL_MS = 750
 /** The use of a session is reported once in this time, because there may be thousands of requests. */
 const USED_MS = 1000
 
-interface SessionProxyParts extends Omit<RouteParts, 'targets'> {
+interface SessionProxyDeps extends Omit<RouteDeps, 'targets'> {
   readonly server: Server
   /**
    * The name of the header in which an authenticating proxy sends the user. IDEs never receive it.
@@ -53,14 +53,14 @@ export class SessionProxy {
   readonly #upgrades: Upgrades
   #phase: 'serving' | 'finishing' | 'ended' = 'serving'
 
-  constructor(parts: SessionProxyParts) {
-    this.#failures = new Failures(parts)
-    this.#targets = new SessionTargets(parts)
+  constructor(deps: SessionProxyDeps) {
+    this.#failures = new Failures(deps)
+    this.#targets = new SessionTargets(deps)
     const shared = {
       upgradeTimes: UPGRADE_TIMES,
       waitTimes: WAIT_TIMES,
-      ...parts,
-      activity: { used: (id: string) => this.#noteUse(id, parts.activity) },
+      ...deps,
+      activity: { used: (id: string) => this.#noteUse(id, deps.activity) },
       failures: this.#failures,
       targets: this.#targets,
     }
@@ -144,7 +144,7 @@ export class SessionProxy {
     await this.#targets.destroy()
   }
 
-  #noteUse(id: string, activity: SessionProxyParts['activity']): void {
+  #noteUse(id: string, activity: SessionProxyDeps['activity']): void {
     const now = performance.now()
     if (now - (this.#usedAt.get(id) ?? -Infinity) < USED_MS) return
     this.#usedAt.set(id, now)

@@ -54,7 +54,7 @@ const SEND_BUFFER_BYTES = 512 * 1024
 /** Names by which an app may refer to its own host in redirects. */
 const LOOPBACK_NAMES = ['localhost', '127.0.0.1', '[::1]', '0.0.0.0']
 
-export interface SessionTargetsParts {
+export interface SessionTargetsDeps {
   readonly facts: SessionFacts
   readonly apps: Apps
   /** The name of a header that only other nodes may get. */
@@ -63,12 +63,12 @@ export interface SessionTargetsParts {
 
 /** Keeps the targets of sessions: their IDEs and web apps. Sessions never share connections. */
 export class SessionTargets {
-  readonly #parts: SessionTargetsParts
+  readonly #deps: SessionTargetsDeps
   /** By session, then by path (empty for the IDE), or by port for an app at its own address. */
   readonly #targets = new Map<string, Map<string, Target>>()
 
-  constructor(parts: SessionTargetsParts) {
-    this.#parts = parts
+  constructor(deps: SessionTargetsDeps) {
+    this.#deps = deps
   }
 
   /** Returns the target of a session at `location`; a new one if the session has moved. */
@@ -80,7 +80,7 @@ export class SessionTargets {
 
   /** Returns the target of a session's SSH front, which gets these headers. It only takes upgrades. */
   ofSsh(session: Session, location: Location, headers: SessionHeaders['ide']): Target {
-    const { facts, withheld } = this.#parts
+    const { facts, withheld } = this.#deps
     const at = idePlace(session, location, (each) => facts.agentKeyOf(each))
     return {
       ...this.ofIde(session, location),
@@ -137,7 +137,7 @@ export class SessionTargets {
   }
 
   #createIde(session: Session, location: Location, place: string): Target {
-    const { facts, withheld } = this.#parts
+    const { facts, withheld } = this.#deps
     const ide = facts.ides.get(session.ide)
     const headers = Object.entries(ide.headers(facts.secretOf(session)))
     const prefix = `/s/${session.id}`
@@ -170,7 +170,7 @@ export class SessionTargets {
 
   #createApp(session: Session, app: AppAddress, place: string): Target {
     const { port, prefix, keepsPrefix, hasOwnAddress } = app
-    const { facts, apps, withheld } = this.#parts
+    const { facts, apps, withheld } = this.#deps
     const connect = async () => {
       const socket = await apps.connect(session, port)
       if (socket.readableLength === 0) return socket
@@ -212,12 +212,12 @@ export class SessionTargets {
  * is unlimited.
  */
 export class PeerTargets {
-  readonly #parts
+  readonly #deps
   readonly #targets = new Map<string, PeerTarget>()
 
   /** `trust` has the certificate authorities for nodes with https URLs. */
-  constructor(parts: { hops: SealedHops; trust?: SecureContext | undefined }) {
-    this.#parts = parts
+  constructor(deps: { hops: SealedHops; trust?: SecureContext | undefined }) {
+    this.#deps = deps
   }
 
   /** Returns the target of a node; a new one if its address has changed. */
@@ -245,7 +245,7 @@ export class PeerTargets {
     const { protocol, host, hostname: bracketed, port } = new URL(url)
     const hostname = bracketed.replace(/^\[(.*)\]$/, '$1')
     const build = buildConnector({
-      ...(this.#parts.trust && { secureContext: this.#parts.trust }),
+      ...(this.#deps.trust && { secureContext: this.#deps.trust }),
       timeout: PEER_CONNECT_TIMEOUT_MS,
     })
     // Check the certificate against the node's name; undici would use the browser's Host header.
@@ -268,7 +268,7 @@ export class PeerTargets {
       place,
       requestHeaders: (request, client, session) => {
         const headers = forwardedRequestHeaders(request.headers)
-        headers[HOP_HEADER] = this.#parts.hops.seal(request, {
+        headers[HOP_HEADER] = this.#deps.hops.seal(request, {
           session,
           to: via ?? name,
           client,

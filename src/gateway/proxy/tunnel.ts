@@ -28,13 +28,13 @@ export type Handshake =
  * Requests the upgrade from an IDE on `socket`, a new connection that may still be opening. Throws
  * IDE_UNREACHABLE, IDE_TIMEOUT, or the reason of `signal`, and then closes the connection.
  */
-export function shakeHands(parts: {
+export function shakeHands(deps: {
   socket: Socket
   path: string
   headers: Readonly<Record<string, string>>
   signal: AbortSignal
 }): Promise<Handshake> {
-  const { socket: connection, path, headers, signal } = parts
+  const { socket: connection, path, headers, signal } = deps
   return new Promise((resolve, reject) => {
     if (signal.aborted || connection.destroyed) {
       connection.destroy()
@@ -75,10 +75,10 @@ export class EarlyBytes {
   readonly #onClientGone: () => void
   #length = 0
 
-  constructor(parts: { socket: Socket; head: Buffer; onClientGone: () => void }) {
-    this.#socket = parts.socket
-    this.#onClientGone = parts.onClientGone
-    this.#take(parts.head)
+  constructor(deps: { socket: Socket; head: Buffer; onClientGone: () => void }) {
+    this.#socket = deps.socket
+    this.#onClientGone = deps.onClientGone
+    this.#take(deps.head)
   }
 
   start(): void {
@@ -153,7 +153,7 @@ export class Tunnel {
   #linger: NodeJS.Timeout | undefined
   #open = 2
 
-  constructor(parts: {
+  constructor(deps: {
     browser: Socket
     ide: Socket
     /** How long the second side may continue after the first one has ended, in ms. */
@@ -163,11 +163,11 @@ export class Tunnel {
     /** Called once, when both sockets are closed. */
     onClosed: () => void
   }) {
-    this.#browser = parts.browser
-    this.#ide = parts.ide
-    this.#lingerMs = parts.lingerMs
-    this.#onBrowserData = parts.onBrowserData
-    this.#onClosed = parts.onClosed
+    this.#browser = deps.browser
+    this.#ide = deps.ide
+    this.#lingerMs = deps.lingerMs
+    this.#onBrowserData = deps.onBrowserData
+    this.#onClosed = deps.onClosed
   }
 
   /** Connects the sockets. Both must be open. */

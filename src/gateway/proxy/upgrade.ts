@@ -12,7 +12,7 @@ import {
   switchingProtocols,
   Tunnel,
 } from './tunnel.ts'
-import { type Destination, parseRoute, resolveTarget, type RouteParts } from './route.ts'
+import { type Destination, parseRoute, resolveTarget, type RouteDeps } from './route.ts'
 import { AttemptError, type WaitTimes, withRetries } from '../../nodes/peers/known-peers.ts'
 import { passes } from './target.ts'
 import { compressedIndependently, webSocketUses } from './web-socket-uses.ts'
@@ -31,7 +31,7 @@ interface Accepted {
   readonly handshake: Handshake
 }
 
-interface UpgradeParts extends RouteParts {
+interface UpgradeDeps extends RouteDeps {
   readonly failures: Failures
   readonly upgradeTimes: UpgradeTimes
   readonly waitTimes: WaitTimes
@@ -43,7 +43,7 @@ interface UpgradeParts extends RouteParts {
  * subprotocols, compression, pings and close codes pass unchanged.
  */
 export class Upgrades {
-  readonly #parts: UpgradeParts
+  readonly #deps: UpgradeDeps
   /** Everything that is open, with its destination. */
   readonly #open = new Map<{ destroy(): void }, Pick<Destination, 'session' | 'target'>>()
   #stopped = false
@@ -51,8 +51,8 @@ export class Upgrades {
   #opened = 0
   #refused = 0
 
-  constructor(parts: UpgradeParts) {
-    this.#parts = parts
+  constructor(deps: UpgradeDeps) {
+    this.#deps = deps
   }
 
   /** The number of open WebSockets, and how many were opened and refused since the start. */
@@ -74,13 +74,13 @@ export class Upgrades {
       onClientGone: () => cancel.abort(new AtelierError('CLIENT_GONE')),
     })
     early.start()
-    const { failures, peers, waitTimes } = this.#parts
+    const { failures, peers, waitTimes } = this.#deps
     let destination: Destination | undefined
     try {
       const route = parseRoute(request.url ?? '')
       // An upgrade cannot be redirected.
       if (route.kind === 'redirect') throw new AtelierError('NOT_FOUND')
-      const first = await resolveTarget(request, 'upgrade', route, this.#parts)
+      const first = await resolveTarget(request, 'upgrade', route, this.#deps)
       destination = first
       // Listen from now on, also while waiting for the response.
       socket.once(
@@ -90,7 +90,7 @@ export class Upgrades {
       const send = async (attempt: number): Promise<Accepted> => {
         cancel.signal.throwIfAborted()
         const next =
-          attempt === 1 ? first : await resolveTarget(request, 'upgrade', route, this.#parts)
+          attempt === 1 ? first : await resolveTarget(request, 'upgrade', route, this.#deps)
         destination = next
         return { destination: next, handshake: await this.#send(request, next, cancel) }
       }
@@ -171,7 +171,7 @@ export class Upgrades {
   ): Promise<Handshake> {
     cancel.signal.throwIfAborted()
     if (this.#stopped) throw new AtelierError('IDE_UNREACHABLE')
-    const { upgradeTimes, clientOf } = this.#parts
+    const { upgradeTimes, clientOf } = this.#deps
     const limit = setTimeout(
       () => cancel.abort(new AtelierError('IDE_TIMEOUT')),
       upgradeTimes.handshakeMs,
@@ -207,7 +207,7 @@ export class Upgrades {
     const tunnel = new Tunnel({
       browser,
       ide: socket,
-      lingerMs: this.#parts.upgradeTimes.lingerMs,
+      lingerMs: this.#deps.upgradeTimes.lingerMs,
       onBrowserData: (chunk) => uses.take(chunk),
       onClosed: () => {
         this.#open.delete(tunnel)

@@ -13,13 +13,13 @@ const USED_MS = 1000
  * Reads what a browser sends on a WebSocket, and calls `onUsed` for the actions of a user, at most
  * once a second.
  */
-export function webSocketUses(parts: {
+export function webSocketUses(deps: {
   /** The path as the IDE sees it, without any prefix. */
   readonly path: string
   readonly isUse: (frame: BrowserFrame) => boolean
   readonly onUsed: () => void
 }): FrameReader {
-  const { path, isUse, onUsed } = parts
+  const { path, isUse, onUsed } = deps
   let usedAt = -Infinity
   return new FrameReader({
     startBytes: FRAME_START_BYTES,

@@ -1,7 +1,7 @@
 import { PRIVATE_PORT_VARIABLE } from '../../launcher/service/job.ts'
 import { shellWords } from '../../system/program-text.ts'
 import { isDesktopUse } from '../desktop/desktop-use.ts'
-import type { BrowserFrame, Ide, IdeCommand, IdeContext, IdeParts, Probe } from '../ide.ts'
+import type { BrowserFrame, Ide, IdeCommand, IdeContext, IdeDeps, Probe } from '../ide.ts'
 import { sessionScript } from '../session-script.ts'
 import { isSshOnly, sshOnlyCommand } from '../ssh/ssh-only.ts'
 import { WEB_APP_USE } from '../web-app-use.ts'
@@ -14,7 +14,7 @@ import {
   SECRET_VARIABLE,
 } from './front/protocol.ts'
 
-type AppParts = Pick<IdeParts, 'installation'> & Pick<FrontSettings, 'hasOwnNetwork'>
+type AppDeps = Pick<IdeDeps, 'installation'> & Pick<FrontSettings, 'hasOwnNetwork'>
 
 /**
  * Runs all apps of the site. Each is behind a front in its session, which adds the path and the secret. So nodes treat all
@@ -23,10 +23,10 @@ type AppParts = Pick<IdeParts, 'installation'> & Pick<FrontSettings, 'hasOwnNetw
 export class App implements Ide {
   readonly keepsPrefix = false
   readonly isUse = WEB_APP_USE.isUse
-  readonly #parts: AppParts
+  readonly #deps: AppDeps
 
-  constructor(parts: AppParts) {
-    this.#parts = parts
+  constructor(deps: AppDeps) {
+    this.#deps = deps
   }
 
   async command(context: IdeContext): Promise<IdeCommand> {
@@ -34,7 +34,7 @@ export class App implements Ide {
     if (app === undefined || program === undefined) {
       throw new Error('A session of an app needs the table of the app, and the program of Atelier.')
     }
-    const { installation, hasOwnNetwork = false } = this.#parts
+    const { installation, hasOwnNetwork = false } = this.#deps
     const { table, values } = app
     if (isSshOnly(table)) return sshOnlyCommand({ ...installation, ...context })
     const settings: FrontSettings = {

@@ -13,11 +13,11 @@ const POLICY =
   "default-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; frame-ancestors 'none'"
 
 /** Serves the page of a desktop, and joins its WebSockets to the VNC server. */
-export function desktopBackend(parts: {
+export function desktopBackend(deps: {
   readonly settings: FrontSettings
   readonly address: Pick<AppAddress, 'connect'>
 }): Backend {
-  const { settings, address } = parts
+  const { settings, address } = deps
   // Read at once, because an upgrade replaces the files while the session runs.
   const read = (name: string) => readFileSync(new URL(name, import.meta.url), 'utf8')
   const script = `const TITLE = ${JSON.stringify(settings.title)}\n${read('page.js')}`

@@ -38,7 +38,7 @@ export interface WantedVersions {
  * regularly.
  */
 export class Versions {
-  readonly #parts
+  readonly #deps
   readonly #glance: RunAs
   readonly #install: RunAs
   readonly #choiceMs: number
@@ -49,7 +49,7 @@ export class Versions {
   readonly #scans = new Map<string, { at: number; found: Promise<readonly LanguageVersion[]> }>()
 
   /** `now` returns ms and never decreases. */
-  constructor(parts: {
+  constructor(deps: {
     places: VersionPlaces
     runAs: RunAs
     /** Like `runAs`, for lists on pages, which do not wait for a busy cluster. */
@@ -62,12 +62,12 @@ export class Versions {
     log: Log
     now?: () => number
   }) {
-    this.#parts = parts
-    this.#glance = parts.glance ?? parts.runAs
-    this.#choiceMs = parts.choiceMs ?? FRESH_MS
-    this.#install = parts.install ?? parts.runAs
-    this.#read = parts.read ?? (async (output) => parseVersions(output))
-    this.#now = parts.now ?? (() => performance.now())
+    this.#deps = deps
+    this.#glance = deps.glance ?? deps.runAs
+    this.#choiceMs = deps.choiceMs ?? FRESH_MS
+    this.#install = deps.install ?? deps.runAs
+    this.#read = deps.read ?? (async (output) => parseVersions(output))
+    this.#now = deps.now ?? (() => performance.now())
   }
 
   /**
@@ -75,7 +75,7 @@ export class Versions {
    * LAUNCHER_UNAVAILABLE if there is no earlier result.
    */
   async list(user: string, { rescan = false } = {}): Promise<readonly LanguageVersion[]> {
-    if (rescan) return this.#scanned(user, this.#now() - RESCAN_MS, this.#parts.runAs)
+    if (rescan) return this.#scanned(user, this.#now() - RESCAN_MS, this.#deps.runAs)
     return this.#scanned(user, this.#now() - FRESH_MS, this.#glance)
   }
 
@@ -103,7 +103,7 @@ export class Versions {
   async addKernel(user: string, id: string): Promise<LanguageVersion> {
     const before = await this.#require(user, 'python', id)
     if (before.kernel) return before
-    const output = await this.#install(user, addKernelScript(before, this.#parts.places))
+    const output = await this.#install(user, addKernelScript(before, this.#deps.places))
     const after = await this.#require(user, 'python', id)
     if (after.kernel) return after
     const said = output.trim().split('\n').slice(-3).join(' ').slice(-600)
@@ -125,7 +125,7 @@ export class Versions {
     const now = this.#now()
     // Scans again if a version is missing or incomplete, because it may have just been installed.
     for (const since of [now - this.#choiceMs, now]) {
-      const versions = await this.#scanned(user, since, this.#parts.runAs)
+      const versions = await this.#scanned(user, since, this.#deps.runAs)
       const found = versions.find((each) => each.language === language && each.id === id)
       if (found !== undefined && (found.kernel || since === now)) return found
     }
@@ -148,7 +148,7 @@ export class Versions {
       if (known === undefined) this.#scans.delete(user)
       else this.#scans.set(user, { at: -Infinity, found: known.found })
       if (known === undefined) throw error
-      this.#parts.log.warn({ err: error, user }, 'cannot search for versions of Python and R')
+      this.#deps.log.warn({ err: error, user }, 'cannot search for versions of Python and R')
       return known.found
     }
   }
@@ -178,7 +178,7 @@ export class Versions {
   }
 
   async #scanNow(user: string, runAs: RunAs): Promise<readonly LanguageVersion[]> {
-    return this.#read(await runAs(user, versionsScript(this.#parts.places)))
+    return this.#read(await runAs(user, versionsScript(this.#deps.places)))
   }
 }
 

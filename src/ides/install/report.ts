@@ -4,7 +4,7 @@ import type { InstallProgress } from './steps.ts'
 
 /** Reports the progress of an installation to its caller and, through the family's state file, to other processes. */
 export class InstallReport {
-  readonly #parts
+  readonly #deps
   readonly #heartbeatMs: number
   #last = ''
   #writes: Promise<void> = Promise.resolve()
@@ -16,7 +16,7 @@ export class InstallReport {
     report: (progress: InstallProgress) => void
     heartbeatMs?: number
   }) {
-    this.#parts = options
+    this.#deps = options
     this.#heartbeatMs = options.heartbeatMs ?? HEARTBEAT_MS
   }
 
@@ -25,7 +25,7 @@ export class InstallReport {
     const reported = JSON.stringify(progress)
     if (reported === this.#last) return
     this.#last = reported
-    this.#parts.report(progress)
+    this.#deps.report(progress)
     const state = { state: 'installing', ...progress, message: null, mend: null } as const
     this.#write(state)
     clearInterval(this.#heartbeat)
@@ -47,9 +47,9 @@ export class InstallReport {
   #write(state: Omit<InstallState, 'time'>): void {
     const time = new Date().toISOString()
     this.#writes = this.#writes
-      .then(() => writeInstallState(this.#parts.file, { ...state, time }))
+      .then(() => writeInstallState(this.#deps.file, { ...state, time }))
       .catch((error: unknown) => {
-        this.#parts.log.warn({ err: error }, 'cannot write the state of an installation')
+        this.#deps.log.warn({ err: error }, 'cannot write the state of an installation')
       })
   }
 }

@@ -1,5 +1,5 @@
 import { fromRuntime, type ShellValues, shellWords } from '../../system/program-text.ts'
-import type { IdeContext, IdeParts } from '../ide.ts'
+import type { IdeContext, IdeDeps } from '../ide.ts'
 import { sessionScript } from '../session-script.ts'
 import { kernelValues } from './kernels.ts'
 
@@ -26,7 +26,7 @@ const QUIET_LAB = [
 export function jupyterScript(
   program: string,
   dialect: JupyterDialect,
-  context: IdeContext & Pick<IdeParts, 'keepsOutput'>,
+  context: IdeContext & Pick<IdeDeps, 'keepsOutput'>,
 ): string {
   const { sessionId, prefix, home, versions = {}, jupyterBuild } = context
   const isClassic = dialect === 'classic'

@@ -6,7 +6,7 @@ import type {
   Ide,
   IdeCommand,
   IdeContext,
-  IdeParts,
+  IdeDeps,
   Probe,
 } from '../ide.ts'
 import { jupyterScript } from './jupyter-script.ts'
@@ -26,16 +26,16 @@ export class Jupyter implements Ide {
   readonly hasUnsavedOutput = hasUnsavedOutput
   readonly isUse = isJupyterUse
   readonly isUseFrame = isJupyterUseFrame
-  readonly #parts: IdeParts
+  readonly #deps: IdeDeps
 
-  constructor(parts: IdeParts & { readonly name: JupyterName }) {
-    this.#name = parts.name
-    this.#parts = parts
+  constructor(deps: IdeDeps & { readonly name: JupyterName }) {
+    this.#name = deps.name
+    this.#deps = deps
   }
 
   /** Returns the command of a session. Throws like `Ide.command`. */
   async command(context: IdeContext): Promise<IdeCommand> {
-    const { find, installation, keepsOutput } = this.#parts
+    const { find, installation, keepsOutput } = this.#deps
     const { words, version } = await find()
     const isClassic = /^[1-6]\./.test(version ?? '')
     const dialect = this.#name === 'jupyterlab' ? 'lab' : isClassic ? 'classic' : 'notebook'

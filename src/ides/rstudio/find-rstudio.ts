@@ -25,7 +25,7 @@ export function processorProblem(processor: string): string | undefined {
   return `Atelier installs RStudio only on x86-64 processors, and this one is ${processor}.`
 }
 
-interface FinderParts {
+interface FinderDeps {
   /** Where Atelier installs IDEs. */
   readonly directory: string
   readonly system: SystemPrograms
@@ -38,17 +38,17 @@ interface FinderParts {
 
 /** Finds the RStudio for sessions. RStudio Server comes first, because it is newer and runs every R. */
 export class RStudioFinder {
-  readonly #parts: FinderParts
+  readonly #deps: FinderDeps
   readonly #server: RStudioServer
 
-  constructor(parts: FinderParts) {
-    this.#parts = parts
-    this.#server = new RStudioServer(parts)
+  constructor(deps: FinderDeps) {
+    this.#deps = deps
+    this.#server = new RStudioServer(deps)
   }
 
   /** Returns the RStudio to start, or undefined. If the configuration names a server, only that one counts. */
   async find(): Promise<RServer | RSession | undefined> {
-    const { directory, file, isInImages } = this.#parts
+    const { directory, file, isInImages } = this.#deps
     const server = await this.#server.find()
     if (server !== undefined || file !== undefined) return server
     const own = await readInstalled(directory, 'rstudio')
@@ -70,7 +70,7 @@ export class RStudioFinder {
 
   /** Explains why an installation by Atelier would not make a missing RStudio available. Returns undefined if it would. */
   async obstacle(): Promise<string | undefined> {
-    const { file, processor } = this.#parts
+    const { file, processor } = this.#deps
     if (file !== undefined) return this.serverProblem()
     const problem = processorProblem(processor)
     return problem === undefined ? undefined : `${problem} ${INSTALL_SERVER}`

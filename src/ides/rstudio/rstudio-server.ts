@@ -25,7 +25,7 @@ const REQUIRED_OPTIONS = [
 
 /** Finds the RStudio Server of the system. Atelier uses it but does not install it. */
 export class RStudioServer {
-  readonly #parts
+  readonly #deps
   readonly #isInImages: boolean
   readonly #options = new Map<string, Promise<ReadonlySet<string>>>()
 
@@ -33,9 +33,9 @@ export class RStudioServer {
    * `file` is the RStudio Server from the configuration, if it names one. `isInImages` says whether the container images
    * of sessions contain one at that place.
    */
-  constructor(parts: { system: SystemPrograms; file: string | undefined; isInImages?: boolean }) {
-    this.#parts = parts
-    this.#isInImages = parts.isInImages ?? false
+  constructor(deps: { system: SystemPrograms; file: string | undefined; isInImages?: boolean }) {
+    this.#deps = deps
+    this.#isInImages = deps.isInImages ?? false
   }
 
   /** Returns the server that can run sessions, or undefined. */
@@ -48,9 +48,9 @@ export class RStudioServer {
   async problem(): Promise<string | undefined> {
     const found = await this.#installed()
     if (found === undefined) {
-      return this.#parts.file === undefined
+      return this.#deps.file === undefined
         ? undefined
-        : `ides.rserver is ${this.#parts.file}, which is not a program that every account can run.`
+        : `ides.rserver is ${this.#deps.file}, which is not a program that every account can run.`
     }
     if (isNewEnough(found)) return undefined
     return `The installed RStudio Server (${found.version ?? 'unknown version'}) does not support private sockets. Sessions need 2024.12 or newer.`
@@ -67,16 +67,16 @@ export class RStudioServer {
 
   /** Returns the server of a container image. Its options are unknown, because it cannot run here. */
   #inImage(): RServer | undefined {
-    const file = this.#parts.file
+    const file = this.#deps.file
     if (!this.#isInImages || file === undefined) return undefined
     const rsession = join(dirname(file), 'rsession')
     return { kind: 'server', file, version: null, options: { has: () => true }, rsession }
   }
 
   async #program(): Promise<Program | undefined> {
-    const file = this.#parts.file
-    if (file === undefined) return this.#parts.system.find('rstudio')
-    return (await usableByAll(file)) ? this.#parts.system.program(file) : undefined
+    const file = this.#deps.file
+    if (file === undefined) return this.#deps.system.find('rstudio')
+    return (await usableByAll(file)) ? this.#deps.system.program(file) : undefined
   }
 
   async #optionsOf(file: string): Promise<ReadonlySet<string>> {

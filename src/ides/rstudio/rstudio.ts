@@ -4,7 +4,7 @@ import type {
   Ide,
   IdeCommand,
   IdeContext,
-  IdeParts,
+  IdeDeps,
   IdeRequest,
   Probe,
 } from '../ide.ts'
@@ -14,7 +14,7 @@ import { STATUS_PATH } from './front/protocol.ts'
 import { removalScript, rstudioScript } from './rstudio-script.ts'
 import type { RServer } from './rstudio-server.ts'
 
-type RStudioParts = Omit<IdeParts, 'find'> & { readonly find: () => Promise<RServer | RSession> }
+type RStudioDeps = Omit<IdeDeps, 'find'> & { readonly find: () => Promise<RServer | RSession> }
 
 const frontStatus = z.object({ busy: z.boolean(), savedBytes: z.number().nullable() })
 
@@ -26,15 +26,15 @@ export class RStudio implements Ide {
   readonly removalScript = removalScript
   readonly cookies =
     /^(?:user-id|user-list-id|user-token|persist-auth|csrf-token|rs-csrf-token|port-token)(?:$|-)/
-  readonly #parts: RStudioParts
+  readonly #deps: RStudioDeps
 
-  constructor(parts: RStudioParts) {
-    this.#parts = parts
+  constructor(deps: RStudioDeps) {
+    this.#deps = deps
   }
 
   /** Returns the command of a session. Throws like `Ide.command`. */
   async command(context: IdeContext): Promise<IdeCommand> {
-    const { find, installation } = this.#parts
+    const { find, installation } = this.#deps
     const found = await find()
     const { program } = context
     // Without the program, the caller only checks that RStudio is installed.

@@ -52,10 +52,10 @@ export class ResumableStream extends EventEmitter<{
   #ending: string | undefined
   #isClosed = false
 
-  constructor(parts: { input: Readable; output: Writable }) {
+  constructor(deps: { input: Readable; output: Writable }) {
     super()
-    this.#input = parts.input.on('data', (piece: Buffer) => this.#send(piece))
-    this.#output = parts.output
+    this.#input = deps.input.on('data', (piece: Buffer) => this.#send(piece))
+    this.#output = deps.output
   }
 
   /** Continues on this open WebSocket, and drops the previous one. */

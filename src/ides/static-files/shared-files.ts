@@ -29,13 +29,13 @@ interface Build {
  * an entry of an index, so no part of an address becomes a path. Builds that other accounts can change are left out.
  */
 export class SharedFiles {
-  readonly #parts: { readonly directory: string; readonly log: Log }
+  readonly #deps: { readonly directory: string; readonly log: Log }
   #builds: readonly Build[] = []
   #reading: Promise<void> | undefined
 
   /** `directory` is where Atelier installs IDEs. */
-  constructor(parts: { readonly directory: string; readonly log: Log }) {
-    this.#parts = parts
+  constructor(deps: { readonly directory: string; readonly log: Log }) {
+    this.#deps = deps
   }
 
   async ids(): Promise<readonly string[]> {
@@ -82,7 +82,7 @@ export class SharedFiles {
   }
 
   async #readAll(): Promise<void> {
-    const { directory } = this.#parts
+    const { directory } = this.#deps
     const names = (await readdir(directory).catch(() => [])).filter((name) => BUILD.test(name))
     const builds = new Map<string, Build>()
     // The links come last, and mark their builds as current.
@@ -106,7 +106,7 @@ export class SharedFiles {
       const folders = indexSchema.parse(JSON.parse(await readFile(index, 'utf8')))
       return { directory, stamp, folders }
     }
-    this.#parts.log.warn(
+    this.#deps.log.warn(
       { build: directory, writable: unprotected },
       'other accounts can change an installed IDE, so each session serves its static files itself',
     )

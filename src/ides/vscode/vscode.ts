@@ -4,13 +4,13 @@ import type {
   Ide,
   IdeCommand,
   IdeContext,
-  IdeParts,
+  IdeDeps,
   Probe,
 } from '../ide.ts'
 import { galleryVariable } from './gallery.ts'
 import { vscodeScript } from './vscode-script.ts'
 
-interface VsCodeParts extends IdeParts {
+interface VsCodeDeps extends IdeDeps {
   /** The gallery from which users install extensions, if it is not code-server's own. */
   readonly gallery?: string | undefined
 }
@@ -21,15 +21,15 @@ export class VsCode implements Ide {
   readonly isUse = isVsCodeUse
   readonly isUseFrame = isVsCodeUseFrame
   readonly cookies = /^(?:code-server-|vscode-)/
-  readonly #parts: VsCodeParts
+  readonly #deps: VsCodeDeps
 
-  constructor(parts: VsCodeParts) {
-    this.#parts = parts
+  constructor(deps: VsCodeDeps) {
+    this.#deps = deps
   }
 
   /** Returns the command of a session. Throws like `Ide.command`. */
   async command(context: IdeContext): Promise<IdeCommand> {
-    const { find, installation, gallery } = this.#parts
+    const { find, installation, gallery } = this.#deps
     const { words } = await find()
     return {
       script: vscodeScript(words, { ...installation, ...context }),

@@ -7,7 +7,7 @@ import type { JobTexts } from '../requests/submitted-text.ts'
 
 const RUNNER = new URL('../scripts/run-notebook.py', import.meta.url)
 
-interface CommandResolverParts {
+interface CommandResolverDeps {
   readonly homeOf: (user: string) => Promise<string>
   readonly versions: Pick<Versions, 'choose'>
   readonly ides: Pick<Ides, 'jupyter' | 'jupyterBuild' | 'rPlaces' | 'repositories'>
@@ -20,10 +20,10 @@ interface CommandResolverParts {
  * Builds the commands of jobs after looking up the home directory, the chosen versions and Jupyter.
  */
 export class CommandResolver {
-  readonly #parts: CommandResolverParts
+  readonly #deps: CommandResolverDeps
 
-  constructor(parts: CommandResolverParts) {
-    this.#parts = parts
+  constructor(deps: CommandResolverDeps) {
+    this.#deps = deps
   }
 
   /**
@@ -35,16 +35,16 @@ export class CommandResolver {
     // Only notebooks need a Python with a Jupyter kernel.
     const ide = job.kind === 'notebook' ? 'jupyterlab' : 'vscode'
     return jobCommand(job, {
-      home: await this.#parts.homeOf(job.user),
-      versions: await this.#parts.versions.choose(job.user, ide, job),
-      commands: this.#parts.commands(),
-      jupyterBuild: this.#parts.ides.jupyterBuild,
-      rPlaces: this.#parts.ides.rPlaces,
-      repositories: this.#parts.ides.repositories,
-      text: await this.#parts.texts.get(job.textDigest),
+      home: await this.#deps.homeOf(job.user),
+      versions: await this.#deps.versions.choose(job.user, ide, job),
+      commands: this.#deps.commands(),
+      jupyterBuild: this.#deps.ides.jupyterBuild,
+      rPlaces: this.#deps.ides.rPlaces,
+      repositories: this.#deps.ides.repositories,
+      text: await this.#deps.texts.get(job.textDigest),
       ...(job.kind === 'notebook' && {
         notebooks: {
-          jupyter: await this.#parts.ides.jupyter(job.cluster),
+          jupyter: await this.#deps.ides.jupyter(job.cluster),
           runner: await readFile(RUNNER, 'utf8'),
         },
       }),

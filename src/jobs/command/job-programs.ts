@@ -9,7 +9,7 @@ import type { WorkbenchJob } from '../workbench-job.ts'
 /** How much of a day's file is read, from its end: enough for a job every five seconds. */
 const MOST_BYTES = 4 * 1_048_576
 
-export interface JobProgramsParts {
+export interface JobProgramsDeps {
   readonly homeOf: (user: string) => Promise<string>
   /** Opens files with the permissions of a user. */
   readonly fileServers: {
@@ -32,7 +32,7 @@ export function programsMark(id: string): string {
 /** Returns the Python and R that a job has noted; empty if it has noted none. Throws LAUNCHER_UNAVAILABLE. */
 export async function readJobPrograms(
   { id, user, createdAt, submittedAt, kind }: WorkbenchJob,
-  { homeOf, fileServers }: JobProgramsParts,
+  { homeOf, fileServers }: JobProgramsDeps,
 ): Promise<readonly UsedProgram[]> {
   if (submittedAt === null || kind === 'command') return []
   const ask = { path: programsFile(await homeOf(user), createdAt), range: `bytes=-${MOST_BYTES}` }

@@ -5,24 +5,24 @@ import { AtelierError } from '../../errors.ts'
 import { hasDocument } from '../requests/job-result.ts'
 import type { JobRequest } from '../workbench-job.ts'
 
-interface NotifyParts {
+interface NotifyDeps {
   readonly live: Pick<LiveConfig, 'config'>
   readonly store: Pick<MailStore, 'settingsOf'>
 }
 
 /** Throws BAD_REQUEST if the cluster would not send what a request asks for. */
 export async function checkNotify(
-  parts: NotifyParts,
+  deps: NotifyDeps,
   user: string,
   request: JobRequest,
 ): Promise<void> {
   if (request.notify === undefined) return
-  const problem = await problemOf(parts, user, request)
+  const problem = await problemOf(deps, user, request)
   if (problem !== undefined) throw new AtelierError('BAD_REQUEST', `notify: ${problem}`)
 }
 
 async function problemOf(
-  { live: { config }, store }: NotifyParts,
+  { live: { config }, store }: NotifyDeps,
   user: string,
   { notify = {}, kind, webhook }: JobRequest,
 ): Promise<string | undefined> {

@@ -31,7 +31,7 @@ export type OutputEvent =
  * Yields an output from a given byte, in whole characters, and then what is added. Ends when the
  * job has ended and its output was delivered. Reads only as fast as the consumer asks.
  */
-export async function* followOutput(parts: {
+export async function* followOutput(deps: {
   /** Opens the output; undefined while there is none. */
   readonly open: () => Promise<OutputReader | undefined>
   readonly from: number
@@ -39,7 +39,7 @@ export async function* followOutput(parts: {
   readonly isComplete: () => Promise<boolean>
   readonly signal: AbortSignal
 }): AsyncGenerator<OutputEvent> {
-  const { signal, from, isComplete } = parts
+  const { signal, from, isComplete } = deps
   let reader: OutputReader | undefined
   let at = from
   let before: OutputSize | undefined
@@ -47,7 +47,7 @@ export async function* followOutput(parts: {
     while (!signal.aborted) {
       // Ask first: everything stored before the end of the job is then included.
       const complete = await isComplete()
-      reader ??= await parts.open()
+      reader ??= await deps.open()
       const size = (await reader?.size()) ?? 0
       if (before?.bytes !== size || before.complete !== complete) {
         before = { lines: (await reader?.lines(size)) ?? 0, bytes: size, complete }

@@ -64,7 +64,7 @@ interface Followed {
   readonly kept: Promise<void>
 }
 
-interface JobOutputsParts {
+interface JobOutputsDeps {
   readonly filesOf: (id: string) => OutputFiles
   /**
    * A lock held while writing, because two processes of one node must not write at the same time.
@@ -82,29 +82,29 @@ interface JobOutputsParts {
 
 /** Stores the output and resource use of this node's jobs. */
 export class JobOutputs {
-  readonly #parts: JobOutputsParts
+  readonly #deps: JobOutputsDeps
   readonly #patience: number
   readonly #followed = new Map<string, Followed>()
   readonly #stopping = new AbortController()
   #locking: Promise<HeldLock | undefined> | undefined
 
-  constructor(parts: JobOutputsParts) {
-    this.#parts = parts
-    this.#patience = parts.patience ?? PATIENCE_MS
+  constructor(deps: JobOutputsDeps) {
+    this.#deps = deps
+    this.#patience = deps.patience ?? PATIENCE_MS
   }
 
   /** Starts to follow a job if the Launcher knows it. Can be called repeatedly. */
   follow({ id, jobId }: FollowedJob): void {
     if (jobId === null || this.#stopping.signal.aborted || this.#followed.has(id)) return
-    const files = this.#parts.filesOf(id)
-    const parts = {
+    const files = this.#deps.filesOf(id)
+    const deps = {
       launcherJob: jobId,
       files,
-      launcher: this.#parts.launcher,
-      log: this.#parts.log,
+      launcher: this.#deps.launcher,
+      log: this.#deps.log,
     }
-    const output = new OutputKeeper({ ...parts, id, limit: this.#parts.limit })
-    const usage = new UsageKeeper({ ...parts, measured: this.#parts.measured })
+    const output = new OutputKeeper({ ...deps, id, limit: this.#deps.limit })
+    const usage = new UsageKeeper({ ...deps, measured: this.#deps.measured })
     this.#followed.set(id, { output, usage, kept: this.#keep(output, usage) })
   }
 
@@ -133,7 +133,7 @@ export class JobOutputs {
     await this.#untilQuiet(followed, job.jobId ?? '')
     if (!output.isComplete && this.#stopping.signal.aborted) throw new AtelierError('NODE_STOPPING')
     if (!output.isComplete)
-      this.#parts.log.warn({ job: job.id }, 'the output of a job is not completely stored')
+      this.#deps.log.warn({ job: job.id }, 'the output of a job is not completely stored')
     await usage.stop()
     const ended = this.ended(job.id)
     if (output.isComplete) await ended
@@ -171,7 +171,7 @@ export class JobOutputs {
       const wait = () => delay(this.#patience / CHECKS / 2, undefined, { signal })
       const check = wait()
         .then(() => {
-          this.#parts.launcher.get(launcherJob).then(
+          this.#deps.launcher.get(launcherJob).then(
             () => (isAnswered = true),
             () => undefined,
           )
@@ -189,17 +189,17 @@ export class JobOutputs {
     // The output of an array ends with its last task, which may have succeeded.
     const isJoined = !array && !!files?.output && ['', files.output].includes(files.error)
     try {
-      return await lastErrorLine(this.#parts.filesOf(id), isJoined)
+      return await lastErrorLine(this.#deps.filesOf(id), isJoined)
     } catch (error) {
-      this.#parts.log.warn({ err: error, job: id }, 'cannot read the last error line of a job')
+      this.#deps.log.warn({ err: error, job: id }, 'cannot read the last error line of a job')
       return undefined
     }
   }
 
   async #keep(output: OutputKeeper, usage: UsageKeeper): Promise<void> {
-    this.#locking ??= holdLock(this.#parts.lockFile, {
+    this.#locking ??= holdLock(this.#deps.lockFile, {
       signal: this.#stopping.signal,
-      log: this.#parts.log,
+      log: this.#deps.log,
     })
     if ((await this.#locking) === undefined) return
     usage.start()

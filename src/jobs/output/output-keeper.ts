@@ -53,7 +53,7 @@ const AGAIN_MS = 500
 /** Delay before a failed write is retried, in ms, for example on a full disk. */
 const WRITE_AGAIN_MS = 1000
 
-interface KeeperParts {
+interface KeeperDeps {
   /** The id of the Workbench job. */
   readonly id: string
   readonly launcherJob: string
@@ -70,7 +70,7 @@ interface KeeperParts {
  * no further than it can store.
  */
 export class OutputKeeper {
-  readonly #parts: KeeperParts
+  readonly #deps: KeeperDeps
   readonly #stopping = new AbortController()
   readonly #scanner = new WarningScanner()
   #writer: OutputWriter | undefined
@@ -79,8 +79,8 @@ export class OutputKeeper {
   #isTroubled = false
   #taken = 0
 
-  constructor(parts: KeeperParts) {
-    this.#parts = parts
+  constructor(deps: KeeperDeps) {
+    this.#deps = deps
   }
 
   /** Number of bytes stored; 0 while unknown. */
@@ -122,7 +122,7 @@ export class OutputKeeper {
 
   async #keep(signal: AbortSignal): Promise<void> {
     try {
-      const writer = await this.#untilDone(() => OutputWriter.open(this.#parts.files), signal)
+      const writer = await this.#untilDone(() => OutputWriter.open(this.#deps.files), signal)
       this.#writer = writer
       try {
         while (!(await this.#isAllTold(writer, signal))) {
@@ -134,7 +134,7 @@ export class OutputKeeper {
       }
     } catch (error) {
       if (!signal.aborted) {
-        this.#parts.log.error({ err: error, job: this.#parts.id }, 'the output of a job is lost')
+        this.#deps.log.error({ err: error, job: this.#deps.id }, 'the output of a job is lost')
       }
     }
   }
@@ -143,7 +143,7 @@ export class OutputKeeper {
    * Stores the output until the stream ends or breaks. Returns true if no more output will follow.
    */
   async #isAllTold(writer: OutputWriter, signal: AbortSignal): Promise<boolean> {
-    const { launcher, launcherJob } = this.#parts
+    const { launcher, launcherJob } = this.#deps
     // Leaving the loop would otherwise wait for the next piece.
     const left = new AbortController()
     const lines = new BufferedLines(writer.stored)
@@ -177,7 +177,7 @@ export class OutputKeeper {
     bytes: Buffer,
     signal: AbortSignal,
   ): Promise<boolean> {
-    const limit = this.#parts.limit()
+    const limit = this.#deps.limit()
     const isOver = writer.stored.notice > 0
     const kept = isOver ? Buffer.alloc(0) : upTo(bytes, limit - writer.size)
     if (writer.continuesLine(stream, kept)) {
@@ -193,7 +193,7 @@ export class OutputKeeper {
 
   /** Retries until the work succeeds. Logs the first failure and the recovery. */
   async #untilDone<T>(work: () => Promise<T>, signal: AbortSignal): Promise<T> {
-    const { log, id } = this.#parts
+    const { log, id } = this.#deps
     for (;;) {
       signal.throwIfAborted()
       try {
@@ -214,7 +214,7 @@ export class OutputKeeper {
 
   /** True if the Launcher has no more output of this job, or the job ended without any. */
   async #isGone(error: unknown): Promise<boolean> {
-    const { launcher, launcherJob, log, id } = this.#parts
+    const { launcher, launcherJob, log, id } = this.#deps
     log.debug({ err: error, job: id }, 'cannot read the output of a job')
     if (!(error instanceof AtelierError) || error.code !== 'NOT_FOUND') return false
     try {

@@ -7,22 +7,22 @@ const BATCH = 4096
 
 /** Reads a file of sorted records of equal size. */
 export class RecordFile<T> {
-  readonly #parts
+  readonly #deps
 
-  constructor(parts: { file: StoredFile; format: RecordFormat<T> }) {
-    this.#parts = parts
+  constructor(deps: { file: StoredFile; format: RecordFormat<T> }) {
+    this.#deps = deps
   }
 
   /** Returns the number of complete records. */
   async count(): Promise<number> {
-    const { size } = await this.#parts.file.stat()
-    return Math.floor(size / this.#parts.format.size)
+    const { size } = await this.#deps.file.stat()
+    return Math.floor(size / this.#deps.format.size)
   }
 
   /** Reads up to `count` records, starting at `place`. */
   async read(place: number, count: number): Promise<T[]> {
-    const { size } = this.#parts.format
-    return fromBytes(this.#parts.format, await readAt(this.#parts.file, place * size, count * size))
+    const { size } = this.#deps.format
+    return fromBytes(this.#deps.format, await readAt(this.#deps.file, place * size, count * size))
   }
 
   /** Yields all records from `place` in batches. */

@@ -6,7 +6,7 @@ import type { Task } from '../../system/task.ts'
 
 const DAY_MS = 24 * 60 * 60_000
 
-interface RemoveOutputsParts {
+interface RemoveOutputsDeps {
   /** The node whose disk contains the output; null for shared storage. */
   readonly node: string | null
   readonly retention: JobRetention
@@ -23,10 +23,10 @@ export class RemoveOutputs implements Task {
   readonly name = 'remove-outputs'
   readonly period = 60 * 60_000
 
-  readonly #parts: RemoveOutputsParts
+  readonly #deps: RemoveOutputsDeps
 
-  constructor(parts: RemoveOutputsParts) {
-    this.#parts = parts
+  constructor(deps: RemoveOutputsDeps) {
+    this.#deps = deps
   }
 
   /** Runs once; repeated runs have no further effect. */
@@ -34,22 +34,22 @@ export class RemoveOutputs implements Task {
     const outputs = await this.#removeOutputs(signal)
     const rows = await this.#removeRows(signal)
     const unknown = await this.#removeUnknown(signal)
-    await this.#parts.retention.removeTexts()
+    await this.#deps.retention.removeTexts()
     if (outputs + rows + unknown === 0) return
-    this.#parts.log.info({ outputs, rows, unknown }, 'deleted expired jobs and output')
+    this.#deps.log.info({ outputs, rows, unknown }, 'deleted expired jobs and output')
   }
 
   async #removeOutputs(signal: AbortSignal): Promise<number> {
     let removed = 0
     while (!signal.aborted) {
-      const overdue = await this.#parts.retention.overdueOutputs(
-        this.#parts.days().output,
-        this.#parts.node,
+      const overdue = await this.#deps.retention.overdueOutputs(
+        this.#deps.days().output,
+        this.#deps.node,
       )
       const before = removed
       for (const { id, version } of overdue) {
         if (!(await this.#removeDirectory(id))) continue
-        const row = await this.#parts.store.update(id, version, { outputRemovedAt: new Date() })
+        const row = await this.#deps.store.update(id, version, { outputRemovedAt: new Date() })
         if (row !== undefined) removed++
       }
       if (overdue.length < RETENTION_BATCH || removed === before) break
@@ -60,7 +60,7 @@ export class RemoveOutputs implements Task {
   async #removeRows(signal: AbortSignal): Promise<number> {
     let removed = 0
     while (!signal.aborted) {
-      const batch = await this.#parts.retention.removeRows(this.#parts.days().history)
+      const batch = await this.#deps.retention.removeRows(this.#deps.days().history)
       removed += batch
       if (batch < RETENTION_BATCH) break
     }
@@ -69,13 +69,13 @@ export class RemoveOutputs implements Task {
 
   /** Keeps output without a row for as long as other output, because a restore or a node may bring the row back. */
   async #removeUnknown(signal: AbortSignal): Promise<number> {
-    const keptFor = Math.max(1, this.#parts.days().output) * DAY_MS
+    const keptFor = Math.max(1, this.#deps.days().output) * DAY_MS
     let removed = 0
-    for await (const ids of this.#parts.directories.ids()) {
+    for await (const ids of this.#deps.directories.ids()) {
       if (signal.aborted) break
-      const known = await this.#parts.retention.known(ids)
+      const known = await this.#deps.retention.known(ids)
       for (const id of ids) {
-        if (known.has(id) || !(await this.#parts.directories.isOlder(id, keptFor))) continue
+        if (known.has(id) || !(await this.#deps.directories.isOlder(id, keptFor))) continue
         if (await this.#removeDirectory(id)) removed++
       }
     }
@@ -88,10 +88,10 @@ export class RemoveOutputs implements Task {
    */
   async #removeDirectory(id: string): Promise<boolean> {
     try {
-      await this.#parts.directories.remove(id)
+      await this.#deps.directories.remove(id)
       return true
     } catch (error) {
-      this.#parts.log.warn({ err: error, job: id }, 'cannot delete the output of a job')
+      this.#deps.log.warn({ err: error, job: id }, 'cannot delete the output of a job')
       return false
     }
   }

@@ -8,7 +8,7 @@ import { UsageWriter, type UsageTotals } from './usage-writer.ts'
 /** Delay before asking again about a job that is not running yet or has no measurements, in ms. */
 const AGAIN_MS = 2000
 
-interface UsageKeeperParts {
+interface UsageKeeperDeps {
   readonly launcherJob: string
   readonly files: OutputFiles
   readonly launcher: Pick<LauncherClusters, 'usageOf'>
@@ -19,13 +19,13 @@ interface UsageKeeperParts {
 
 /** Stores the resource use of a running job. Samples that cannot be written are dropped. */
 export class UsageKeeper {
-  readonly #parts: UsageKeeperParts
+  readonly #deps: UsageKeeperDeps
   readonly #stopping = new AbortController()
   #writer: UsageWriter | undefined
   #keeping: Promise<void> | undefined
 
-  constructor(parts: UsageKeeperParts) {
-    this.#parts = parts
+  constructor(deps: UsageKeeperDeps) {
+    this.#deps = deps
   }
 
   /** The totals so far. */
@@ -48,14 +48,14 @@ export class UsageKeeper {
   async #keep(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {
-        this.#writer ??= await UsageWriter.open(this.#parts.files)
-        for await (const usage of this.#parts.launcher.usageOf(this.#parts.launcherJob, signal)) {
-          this.#parts.measured?.(usage)
+        this.#writer ??= await UsageWriter.open(this.#deps.files)
+        for await (const usage of this.#deps.launcher.usageOf(this.#deps.launcherJob, signal)) {
+          this.#deps.measured?.(usage)
           await this.#writer.take({ ...usage, at: Date.now() })
         }
       } catch (error) {
-        this.#parts.log.debug(
-          { err: error, job: this.#parts.launcherJob },
+        this.#deps.log.debug(
+          { err: error, job: this.#deps.launcherJob },
           'cannot store the resource use of a job',
         )
       }

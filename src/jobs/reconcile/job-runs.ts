@@ -38,10 +38,10 @@ export const NO_LOOK: LauncherLook = { answersFor: () => false, active: [] }
 
 /** Runs Workbench jobs as Launcher jobs, in any Launcher cluster. */
 export class JobRuns {
-  readonly #parts
+  readonly #deps
   readonly #tag: string
 
-  constructor(parts: {
+  constructor(deps: {
     launcher: Pick<Launcher, 'submit'> &
       Pick<LauncherClusters, 'find' | 'get' | 'control' | 'status'>
     /** Returns the command of a job. Throws if the job cannot run. */
@@ -54,8 +54,8 @@ export class JobRuns {
     /** Returns how many bytes from the start of a job's output the Launcher should keep. */
     keptOutput: () => number
   }) {
-    this.#parts = parts
-    this.#tag = `atelier-job:${parts.cluster}`
+    this.#deps = deps
+    this.#tag = `atelier-job:${deps.cluster}`
   }
 
   /**
@@ -65,8 +65,8 @@ export class JobRuns {
   async look(): Promise<LauncherLook> {
     const query = { cluster: EVERY_CLUSTER, tags: [this.#tag], statuses: ACTIVE }
     const [{ jobs, unavailable }, { clusters }] = await Promise.all([
-      this.#parts.launcher.find(query),
-      this.#parts.launcher.status(),
+      this.#deps.launcher.find(query),
+      this.#deps.launcher.status(),
     ])
     const standard = clusters.find(({ isDefault }) => isDefault)?.name
     const answering = new Set(
@@ -80,12 +80,12 @@ export class JobRuns {
 
   /** Returns the Launcher clusters, each with a function that lists all its jobs briefly. Both throw LAUNCHER_UNAVAILABLE. */
   async all(): Promise<readonly { cluster: string; list: () => Promise<readonly FoundJob[]> }[]> {
-    const { clusters } = await this.#parts.launcher.status()
+    const { clusters } = await this.#deps.launcher.status()
     return clusters.map(({ name: cluster }) => ({
       cluster,
       list: async () =>
         foundJobs(
-          (await this.#parts.launcher.find({ cluster, tags: [this.#tag], fields: STATE_FIELDS }))
+          (await this.#deps.launcher.find({ cluster, tags: [this.#tag], fields: STATE_FIELDS }))
             .jobs,
         ),
     }))
@@ -102,8 +102,8 @@ export class JobRuns {
   async copyOf(found: FoundJob): Promise<JobCopy | undefined> {
     const epoch = this.epochOf(found)
     if (epoch === undefined) return undefined
-    const whole = await this.#parts.launcher.get(found.job.id)
-    return whole && this.#parts.copies.read(whole, jobKey({ id: found.id, epoch }))
+    const whole = await this.#deps.launcher.get(found.job.id)
+    return whole && this.#deps.copies.read(whole, jobKey({ id: found.id, epoch }))
   }
 
   /**
@@ -115,11 +115,11 @@ export class JobRuns {
     const active = look.active.find((found) => found.id === job.id && found.job.user === job.user)
     if (active !== undefined) return active.job
     try {
-      if (job.jobId !== null) return (await this.#parts.launcher.get(job.jobId)) ?? 'none'
+      if (job.jobId !== null) return (await this.#deps.launcher.get(job.jobId)) ?? 'none'
       const tags = [this.#tag, `workbench-job:${job.id}`]
       // A job that names no cluster may have gone to the previous default.
-      const cluster = job.cluster ?? (this.#parts.closedCluster && EVERY_CLUSTER)
-      const { jobs, unavailable } = await this.#parts.launcher.find({
+      const cluster = job.cluster ?? (this.#deps.closedCluster && EVERY_CLUSTER)
+      const { jobs, unavailable } = await this.#deps.launcher.find({
         tags,
         ...(cluster !== undefined && { cluster }),
       })
@@ -137,13 +137,13 @@ export class JobRuns {
    * Submits the job, only once per epoch even if called repeatedly. Throws if the job cannot run.
    */
   async submit(job: WorkbenchJob): Promise<Job> {
-    if (job.cluster === this.#parts.closedCluster) {
+    if (job.cluster === this.#deps.closedCluster) {
       throw new AtelierError(
         'CLUSTER_UNKNOWN',
         `The cluster ${job.cluster} takes no jobs. Choose another one.`,
       )
     }
-    const command = await this.#parts.commandOf(job)
+    const command = await this.#deps.commandOf(job)
     const spec: JobSpec = {
       user: job.user,
       ...(job.cluster !== null && { cluster: job.cluster }),
@@ -153,7 +153,7 @@ export class JobRuns {
         this.#tag,
         `workbench-job:${job.id}`,
         `epoch:${job.epoch}`,
-        keepOutputTag(this.#parts.keptOutput()),
+        keepOutputTag(this.#deps.keptOutput()),
       ],
       ...(job.limits !== null && jobLimits(job.profile, job.limits)),
     }
@@ -162,15 +162,15 @@ export class JobRuns {
     const options = isLocal ? { ...job.options, timeLimitSeconds: null } : job.options
     const whole = withSbatchOptions(withOptions(spec, options), job.batch?.applied?.sbatch)
     const key = jobKey(job)
-    return this.#parts.launcher.submit(
-      await this.#parts.copies.attach(whole, key, copyOfJob(job)),
+    return this.#deps.launcher.submit(
+      await this.#deps.copies.attach(whole, key, copyOfJob(job)),
       key,
     )
   }
 
   /** Ends the Launcher job, whether it waits or runs. */
   async end(job: Job, ending: Ending): Promise<void> {
-    await endJob(this.#parts.launcher, job, ending)
+    await endJob(this.#deps.launcher, job, ending)
   }
 }
 

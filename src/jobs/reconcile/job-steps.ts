@@ -33,7 +33,7 @@ const PASSING: readonly ErrorCode[] = [
   'INTERNAL',
 ]
 
-interface JobStepsParts {
+interface JobStepsDeps {
   readonly store: Pick<JobStore, 'update' | 'move' | 'retryStart'>
   readonly unfinished: RunningJobs
   readonly runs: JobRuns
@@ -50,21 +50,21 @@ interface JobStepsParts {
  * in the meantime, the step has no effect.
  */
 export class JobSteps {
-  readonly #parts: JobStepsParts
+  readonly #deps: JobStepsDeps
   readonly #stopAsked = new Map<string, number>()
 
-  constructor(parts: JobStepsParts) {
-    this.#parts = parts
+  constructor(deps: JobStepsDeps) {
+    this.#deps = deps
   }
 
   /** Returns the next step for a job, given the Launcher's answer. */
   next(job: WorkbenchJob, seen: SeenJob): JobStep {
     const asked = this.#stopAsked.get(job.id)
     const stoppingFor = asked === undefined ? undefined : runningTime() - asked
-    const facts = this.#parts.facts()
+    const facts = this.#deps.facts()
     // A job on an external cluster does not use this server, so draining it changes nothing.
-    const draining = facts.draining && !this.#parts.externalClusters.isShared(job.cluster)
-    const startProblem = this.#parts.externalClusters.has(job.cluster)
+    const draining = facts.draining && !this.#deps.externalClusters.isShared(job.cluster)
+    const startProblem = this.#deps.externalClusters.has(job.cluster)
       ? undefined
       : facts.startProblem
     return nextJobStep(job, seen, {
@@ -84,24 +84,24 @@ export class JobSteps {
     else if (step.do === 'end') await this.#end(job, step)
     else if (step.do === 'move') await this.#move(job, step.waitsFor)
     else if (step.do === 'stop' || step.do === 'kill') {
-      await this.#parts.runs.end(step.job, step.do)
+      await this.#deps.runs.end(step.job, step.do)
       if (!this.#stopAsked.has(job.id)) this.#stopAsked.set(job.id, runningTime())
     }
   }
 
   /** Writes changes to a row, unless the row has changed in the meantime. */
   async write(job: WorkbenchJob, changes: JobChanges): Promise<void> {
-    const changed = await this.#parts.store.update(job.id, job.version, changes)
+    const changed = await this.#deps.store.update(job.id, job.version, changes)
     if (changed === undefined) return
-    this.#parts.unfinished.apply([changed])
+    this.#deps.unfinished.apply([changed])
     const { id, state, reason, jobId } = changed
-    if (jobId !== null && job.jobId === null) this.#parts.watch.emit('started', changed, jobId)
+    if (jobId !== null && job.jobId === null) this.#deps.watch.emit('started', changed, jobId)
     if (isFinalJob(state)) {
       this.#stopAsked.delete(id)
-      this.#parts.watch.emit('ended', changed)
+      this.#deps.watch.emit('ended', changed)
     }
     if (state !== job.state)
-      this.#parts.log.info({ job: id, state, reason }, 'the state of a job changed')
+      this.#deps.log.info({ job: id, state, reason }, 'the state of a job changed')
   }
 
   /** Records for the owner why the job is waiting. */
@@ -116,14 +116,14 @@ export class JobSteps {
   }
 
   async #storeWarnings(job: WorkbenchJob): Promise<void> {
-    const changes = newWarnings(job, this.#parts.outputs.warningsOf(job.id))
+    const changes = newWarnings(job, this.#deps.outputs.warningsOf(job.id))
     if (changes !== undefined) await this.write(job, changes)
   }
 
   async #submit(job: WorkbenchJob): Promise<void> {
     let found: Job
     try {
-      found = await this.#parts.runs.submit(job)
+      found = await this.#deps.runs.submit(job)
     } catch (error) {
       return this.#refused(job, asAtelierError(error))
     }
@@ -167,11 +167,11 @@ export class JobSteps {
       timer = setTimeout(() => reject(new Error('timeout')), FINISH_MS)
     })
     try {
-      return await Promise.race([this.#parts.outputs.finish(job), late])
+      return await Promise.race([this.#deps.outputs.finish(job), late])
     } catch (error) {
       // The end of the job is recorded after the restart, when its output is complete.
       if (asAtelierError(error).code === 'NODE_STOPPING') throw error
-      this.#parts.log.warn({ err: error, job: job.id }, 'cannot store the complete output of a job')
+      this.#deps.log.warn({ err: error, job: job.id }, 'cannot store the complete output of a job')
       return {}
     } finally {
       clearTimeout(timer)
@@ -180,7 +180,7 @@ export class JobSteps {
 
   async #move(job: WorkbenchJob, waitsFor: string | undefined): Promise<void> {
     // From a node without a deadline, a job may also move to one with a deadline, where it can start.
-    const onlyOpen = this.#parts.facts().timeLeft !== undefined
+    const onlyOpen = this.#deps.facts().timeLeft !== undefined
     if (await this.moveTo(job, { mayWait: true, onlyOpen })) return
     // Shorter jobs of its user may still fit before the deadline.
     await this.say(job, waitsFor ?? NO_SERVER, waitsFor === DOES_NOT_FIT)
@@ -196,9 +196,9 @@ export class JobSteps {
 
   /** Moves a job of which no code has run. Returns false if it must fail instead. */
   async #retryStart(job: WorkbenchJob, reason: string): Promise<boolean> {
-    if (!mayRetryStart(job) || this.#parts.externalClusters.has(job.cluster)) return false
+    if (!mayRetryStart(job) || this.#deps.externalClusters.has(job.cluster)) return false
     if (!(await this.#place(job, 'retryStart'))) return false
-    this.#parts.log.warn({ job: job.id, reason }, 'a job failed to start, and tries another node')
+    this.#deps.log.warn({ job: job.id, reason }, 'a job failed to start, and tries another node')
     return true
   }
 
@@ -213,9 +213,9 @@ export class JobSteps {
       ...needs,
     }
     try {
-      await this.#parts.placement.place(wish, async (to) => {
-        const moved = await this.#parts.store[change](job.id, job.version, to)
-        if (moved !== undefined) this.#parts.unfinished.apply([moved])
+      await this.#deps.placement.place(wish, async (to) => {
+        const moved = await this.#deps.store[change](job.id, job.version, to)
+        if (moved !== undefined) this.#deps.unfinished.apply([moved])
       })
       return true
     } catch (error) {

@@ -11,7 +11,7 @@ import { type GpuPool, totalSentence } from '../../sessions/gpu-pool.ts'
 import type { UserLimits } from '../../sessions/limits.ts'
 import type { Task } from '../../system/task.ts'
 
-interface ReconcileJobsParts {
+interface ReconcileJobsDeps {
   readonly node: string
   readonly store: Pick<JobStore, 'unfinished' | 'handOver'>
   readonly unfinished: RunningJobs
@@ -32,38 +32,38 @@ interface ReconcileJobsParts {
 export class ReconcileJobs implements Task {
   readonly name = 'reconcile-jobs'
   readonly period = 2000
-  readonly #parts: ReconcileJobsParts
+  readonly #deps: ReconcileJobsDeps
   readonly #busy = new Set<string>()
 
-  constructor(parts: ReconcileJobsParts) {
-    this.#parts = parts
+  constructor(deps: ReconcileJobsDeps) {
+    this.#deps = deps
   }
 
   /** Starts the next step of each job that needs one. A long step does not delay other jobs. */
   async activate(signal: AbortSignal): Promise<void> {
     // Read the rows first, so that the list of Launcher jobs cannot miss the job of a row.
     const since = performance.now()
-    const jobs = await this.#parts.store.unfinished(this.#parts.node)
-    this.#parts.unfinished.apply(jobs, since)
-    const look = await this.#parts.runs.look().catch((error: unknown) => {
+    const jobs = await this.#deps.store.unfinished(this.#deps.node)
+    this.#deps.unfinished.apply(jobs, since)
+    const look = await this.#deps.runs.look().catch((error: unknown) => {
       if (jobs.length > 0)
-        this.#parts.log.warn({ err: error }, 'cannot list the jobs of the Launcher')
+        this.#deps.log.warn({ err: error }, 'cannot list the jobs of the Launcher')
       return NO_LOOK
     })
-    const turns = await this.#parts.gpus.turns()
+    const turns = await this.#deps.gpus.turns()
     const idle = jobs.filter(({ id }) => !this.#busy.has(id))
     for (const job of idle) {
       if (job.submittedAt !== null) void this.#take(job, signal, () => this.#follow(job, look))
     }
     const waiting = idle.filter(({ submittedAt }) => submittedAt === null)
-    const mayStart = waiting.length > 0 && (await this.#parts.gate.isOpen())
+    const mayStart = waiting.length > 0 && (await this.#deps.gate.isOpen())
     // The jobs of all users compete for the GPUs, so they form one queue.
-    const queueOf = (job: WorkbenchJob) => (this.#parts.gpus.wanted(job) > 0 ? null : job.user)
+    const queueOf = (job: WorkbenchJob) => (this.#deps.gpus.wanted(job) > 0 ? null : job.user)
     for (const queue of new Set(mayStart ? waiting.map(queueOf) : [])) {
       const queued = waiting.filter((job) => queueOf(job) === queue)
       void this.#letStart(queued, look, turns, signal)
     }
-    await this.#parts.orphans.checkActive(look.active, jobs)
+    await this.#deps.orphans.checkActive(look.active, jobs)
   }
 
   async #take(job: WorkbenchJob, signal: AbortSignal, act: () => Promise<void>): Promise<void> {
@@ -72,19 +72,19 @@ export class ReconcileJobs implements Task {
       await act()
     } catch (error) {
       if (!signal.aborted)
-        this.#parts.log.warn({ err: error, job: job.id }, 'a step of a job failed')
+        this.#deps.log.warn({ err: error, job: job.id }, 'a step of a job failed')
     } finally {
       this.#busy.delete(job.id)
     }
-    const known = this.#parts.unfinished.get(job.id)
+    const known = this.#deps.unfinished.get(job.id)
     const isChanged = known !== undefined && known.version > job.version
-    if (!signal.aborted && isChanged && !isFinalJob(known.state)) this.#parts.again()
+    if (!signal.aborted && isChanged && !isFinalJob(known.state)) this.#deps.again()
   }
 
   async #follow(job: WorkbenchJob, look: LauncherLook): Promise<void> {
-    await this.#parts.steps.act(
+    await this.#deps.steps.act(
       job,
-      this.#parts.steps.next(job, await this.#parts.runs.see(job, look)),
+      this.#deps.steps.next(job, await this.#deps.runs.see(job, look)),
     )
   }
 
@@ -105,12 +105,12 @@ export class ReconcileJobs implements Task {
     for (const job of jobs) {
       let handed: WorkbenchJob | undefined
       await this.#take(job, signal, async () => {
-        const step = this.#parts.steps.next(job, look.answersFor(job) ? 'none' : 'unknown')
-        if (step.do !== 'hand-over') return this.#parts.steps.act(job, step)
-        if (step.prefersOther && (await this.#parts.steps.moveTo(job, { mayWait: false }))) return
-        const lacksGpus = this.#parts.gpus.wanted(job) > 0 && turns.get(job.id) !== job.node
+        const step = this.#deps.steps.next(job, look.answersFor(job) ? 'none' : 'unknown')
+        if (step.do !== 'hand-over') return this.#deps.steps.act(job, step)
+        if (step.prefersOther && (await this.#deps.steps.moveTo(job, { mayWait: false }))) return
+        const lacksGpus = this.#deps.gpus.wanted(job) > 0 && turns.get(job.id) !== job.node
         if (lacksGpus && !atLimit.has(job.user)) {
-          const own = held.get(job.user) ?? this.#parts.gpus.heldBy(job.user)
+          const own = held.get(job.user) ?? this.#deps.gpus.heldBy(job.user)
           held.set(job.user, own)
           return this.#awaitGpus(job, own, turns.has(job.id))
         }
@@ -121,14 +121,14 @@ export class ReconcileJobs implements Task {
       const submitted = handed
       // The next job need not wait for the Launcher's response.
       if (submitted !== undefined) {
-        void this.#take(submitted, signal, () => this.#parts.steps.act(submitted, { do: 'submit' }))
+        void this.#take(submitted, signal, () => this.#deps.steps.act(submitted, { do: 'submit' }))
       }
     }
   }
 
   /** Says why a job whose user has `held` GPUs gets none here. With `moves`, another node has them. */
   async #awaitGpus(job: WorkbenchJob, held: number, moves: boolean): Promise<void> {
-    const { steps, gpus, limitsOf, unfinished } = this.#parts
+    const { steps, gpus, limitsOf, unfinished } = this.#deps
     const { jobs: most, totalGpus = Infinity } = await limitsOf(job.user)
     const wanted = gpus.wanted(job)
     if (wanted > totalGpus)
@@ -149,12 +149,12 @@ export class ReconcileJobs implements Task {
    * job of the user is waiting, or if this node knows that the limit is reached.
    */
   async #handOver(job: WorkbenchJob, waits: boolean): Promise<WorkbenchJob | 'waits' | undefined> {
-    const { jobs: most } = await this.#parts.limitsOf(job.user)
-    const isFull = most !== null && this.#parts.unfinished.running(job.user) >= most
+    const { jobs: most } = await this.#deps.limitsOf(job.user)
+    const isFull = most !== null && this.#deps.unfinished.running(job.user) >= most
     const turn =
-      waits || isFull ? 'waits' : await this.#parts.store.handOver(job.id, job.version, most)
-    if (turn === 'waits') await this.#parts.steps.say(job, turnSentence(most ?? 0))
-    else if (turn !== undefined) this.#parts.unfinished.apply([turn])
+      waits || isFull ? 'waits' : await this.#deps.store.handOver(job.id, job.version, most)
+    if (turn === 'waits') await this.#deps.steps.say(job, turnSentence(most ?? 0))
+    else if (turn !== undefined) this.#deps.unfinished.apply([turn])
     return turn
   }
 }

@@ -9,7 +9,7 @@ import type { Log } from '../../log.ts'
 import type { Placement } from '../../sessions/placement.ts'
 import type { Task } from '../../system/task.ts'
 
-interface RescueJobsParts {
+interface RescueJobsDeps {
   readonly store: Pick<JobStore, 'lose' | 'move' | 'handOver'>
   readonly gate: Pick<TakeBackGate, 'behind'>
   readonly unfinished: RunningJobs
@@ -30,37 +30,37 @@ export class RescueJobs implements Task {
   readonly name = 'rescue-jobs'
   readonly period = 2000
 
-  readonly #parts: RescueJobsParts
+  readonly #deps: RescueJobsDeps
 
-  constructor(parts: RescueJobsParts) {
-    this.#parts = parts
+  constructor(deps: RescueJobsDeps) {
+    this.#deps = deps
   }
 
   /** Checks once. Throws DATABASE_UNAVAILABLE. */
   async activate(): Promise<void> {
     if (this.#orphans().length === 0) return
     // A node may have returned in the meantime.
-    await this.#parts.nodes.readAll()
+    await this.#deps.nodes.readAll()
     const orphans = this.#orphans()
-    const behind = await this.#parts.gate.behind()
+    const behind = await this.#deps.gate.behind()
     const waiting = orphans.filter(({ submittedAt }) => submittedAt === null)
     // The database may have lost the submission, and only the Launcher of that node knows.
     for (const { id, version, node } of waiting) {
-      if (behind.includes(node)) await this.#parts.store.handOver(id, version, null)
+      if (behind.includes(node)) await this.#deps.store.handOver(id, version, null)
     }
     for (const node of new Set(orphans.map((job) => job.node))) {
-      const lost = await this.#parts.store.lose(node, this.#parts.externalClusters.shared)
-      this.#parts.unfinished.apply(lost)
-      if (lost.length > 0) this.#parts.log.warn({ node, jobs: lost.length }, 'marked jobs as lost')
+      const lost = await this.#deps.store.lose(node, this.#deps.externalClusters.shared)
+      this.#deps.unfinished.apply(lost)
+      if (lost.length > 0) this.#deps.log.warn({ node, jobs: lost.length }, 'marked jobs as lost')
     }
     for (const job of waiting) if (!behind.includes(job.node)) await this.#move(job)
   }
 
   /** Returns jobs of lost and removed nodes that are not marked as lost yet. */
   #orphans(): readonly WorkbenchJob[] {
-    return this.#parts.unfinished.all().filter(({ node, state, cluster }) => {
-      if (this.#parts.externalClusters.isShared(cluster)) return false
-      const row = this.#parts.nodes.get(node)
+    return this.#deps.unfinished.all().filter(({ node, state, cluster }) => {
+      if (this.#deps.externalClusters.isShared(cluster)) return false
+      const row = this.#deps.nodes.get(node)
       return state !== 'Lost' && (row === undefined || row.lostAt !== null)
     })
   }
@@ -68,13 +68,13 @@ export class RescueJobs implements Task {
   async #move(job: WorkbenchJob): Promise<void> {
     const { id, version, node } = job
     try {
-      const moved = await this.#parts.placement.place(
+      const moved = await this.#deps.placement.place(
         { ...jobPlacementWish(job), last: node },
-        (to) => this.#parts.store.move(id, version, to),
+        (to) => this.#deps.store.move(id, version, to),
       )
       if (moved === undefined) return
-      this.#parts.unfinished.apply([moved])
-      this.#parts.log.info({ job: id, from: node, to: moved.node }, 'moved a job to another node')
+      this.#deps.unfinished.apply([moved])
+      this.#deps.log.info({ job: id, from: node, to: moved.node }, 'moved a job to another node')
     } catch (error) {
       if (asAtelierError(error).code !== 'NO_NODE') throw error
     }

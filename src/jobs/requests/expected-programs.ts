@@ -32,7 +32,7 @@ export interface ExpectedPrograms {
   readonly missingKernel?: z.infer<typeof missingKernelSchema>
 }
 
-export interface EnvironmentParts {
+export interface EnvironmentDeps {
   readonly runAs: RunAs
   readonly ides: EnvironmentContext
   readonly versions: Pick<Versions, 'choose' | 'list'>
@@ -43,15 +43,15 @@ export interface EnvironmentParts {
  * and LAUNCHER_UNAVAILABLE.
  */
 export async function expectedPrograms(
-  parts: EnvironmentParts,
+  deps: EnvironmentDeps,
   user: string,
   request: JobRequest,
 ): Promise<ExpectedPrograms> {
   const { script, cluster, options, kind } = request
   if (script === null || cluster !== null || options?.image != null)
     return { items: [], warnings: [] }
-  const versions = await parts.versions.choose(user, 'vscode', request)
-  const output = await askAccount(parts, user, request, versions)
+  const versions = await deps.versions.choose(user, 'vscode', request)
+  const output = await askAccount(deps, user, request, versions)
   const items = parseUsedPrograms(output, PROGRAM_MARK).filter(
     ({ language }) => (kind !== 'r' && kind !== 'python') || kind === language,
   )
@@ -69,7 +69,7 @@ export async function expectedPrograms(
 
 /** Returns what print-environment.sh prints for a request. */
 export function askAccount(
-  { runAs, ides }: EnvironmentParts,
+  { runAs, ides }: EnvironmentDeps,
   user: string,
   request: JobRequest,
   versions: ChosenVersions,

@@ -13,7 +13,7 @@ import type { JobRequest, WorkbenchJob } from '../workbench-job.ts'
  */
 const PATIENCE_MS = { directives: 20_000, user: 10_000, schedule: 2000 } as const
 
-interface SubmittedScriptsParts {
+interface SubmittedScriptsDeps {
   readonly userFiles: UserFiles
   readonly texts: Pick<JobTexts, 'store'>
   readonly userLimits: Pick<Limits, 'of'>
@@ -34,10 +34,10 @@ export type Submitter = 'user' | 'schedule'
  * these lines, so only the options that Atelier has checked reach Slurm.
  */
 export class SubmittedScripts {
-  readonly #parts: SubmittedScriptsParts
+  readonly #deps: SubmittedScriptsDeps
 
-  constructor(parts: SubmittedScriptsParts) {
-    this.#parts = parts
+  constructor(deps: SubmittedScriptsDeps) {
+    this.#deps = deps
   }
 
   /** Returns what the directives of a script would do in the request's cluster; undefined if it has none or cannot be read. */
@@ -74,7 +74,7 @@ export class SubmittedScripts {
       .map(({ line, text, reason }) => `Line ${line}, ${text}: ${reason}`)
     if (refused.length > 0) throw new AtelierError('BAD_REQUEST', `script: ${refused.join(' ')}`)
     const text = read.kind === 'read' ? textToRun(request.kind, read.head) : undefined
-    return { ...plan?.changes, ...(text && { textDigest: await this.#parts.texts.store(text) }) }
+    return { ...plan?.changes, ...(text && { textDigest: await this.#deps.texts.store(text) }) }
   }
 
   async #read(request: PlacedRequest, by: Submitter): Promise<Head> {
@@ -84,18 +84,18 @@ export class SubmittedScripts {
     if (script === null || (!isNeeded && by === 'schedule' && cluster !== null)) {
       return { kind: 'unknown' }
     }
-    return readHead(this.#parts.userFiles, {
+    return readHead(this.#deps.userFiles, {
       user,
       path: script,
       bytes: bytesToRead(kind),
-      patience: (this.#parts.patience ?? PATIENCE_MS)[isNeeded ? 'directives' : by],
+      patience: (this.#deps.patience ?? PATIENCE_MS)[isNeeded ? 'directives' : by],
       need: isNeeded ? 'work' : 'glance',
       retries: isNeeded,
     })
   }
 
   async #plan(request: PlacedRequest, read: Head): Promise<BatchPlan | undefined> {
-    const { userLimits, profiles } = this.#parts
+    const { userLimits, profiles } = this.#deps
     const { user, script, cluster } = request
     if (script === null || !takesDirectives(request)) return undefined
     const isSlurm = this.#isSlurm(cluster)
@@ -110,7 +110,7 @@ export class SubmittedScripts {
   }
 
   #isSlurm(cluster: string | null): cluster is string {
-    return cluster !== null && this.#parts.clusters[cluster]?.type === 'slurm'
+    return cluster !== null && this.#deps.clusters[cluster]?.type === 'slurm'
   }
 }
 

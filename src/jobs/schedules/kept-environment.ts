@@ -3,7 +3,7 @@ import { DEFAULT_ID } from '../../ides/environments/language-version.ts'
 import { parseUsedPrograms } from '../../ides/environments/used-programs.ts'
 import {
   askAccount,
-  type EnvironmentParts,
+  type EnvironmentDeps,
   folderOf,
   PROGRAM_MARK,
 } from '../requests/expected-programs.ts'
@@ -16,17 +16,17 @@ import type { JobRequest } from '../workbench-job.ts'
 export type KeepEnvironment = (user: string, request: JobRequest) => Promise<JobRequest>
 
 /** Returns the function that asks the user's account for the environment and the R of a request. */
-export function environmentKeeper(parts: EnvironmentParts): KeepEnvironment {
+export function environmentKeeper(deps: EnvironmentDeps): KeepEnvironment {
   return async (user, asked) => {
     const python = asked.python === DEFAULT_ID ? null : asked.python
     const request = { ...asked, python, keptEnvironment: '', followsFirstLine: true }
     const keepsPython = python === null && request.kind !== 'r'
     const keepsR = request.r === null && request.kind !== 'python'
     if (request.script === null || !(keepsPython || keepsR)) return request
-    const output = await askAccount(parts, user, request, {})
+    const output = await askAccount(deps, user, request, {})
     const path = /^atelier-environment (\/\P{Cc}{1,4096})?$/mu.exec(output)
     if (path !== null) {
-      const r = keepsR ? await projectR(parts, user, output) : request.r
+      const r = keepsR ? await projectR(deps, user, output) : request.r
       return { ...request, r, keptEnvironment: (keepsPython && path[1]) || '' }
     }
     // The user may have no home directory outside of that cluster.
@@ -40,7 +40,7 @@ export function environmentKeeper(parts: EnvironmentParts): KeepEnvironment {
 
 /** Returns the id of the R that the folder decides on; null if the R in PATH runs. The list of versions may have it by another path. */
 async function projectR(
-  { versions }: EnvironmentParts,
+  { versions }: EnvironmentDeps,
   user: string,
   output: string,
 ): Promise<string | null> {

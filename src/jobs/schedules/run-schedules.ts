@@ -43,7 +43,7 @@ export interface OwnerAccess {
   check(user: string): Promise<{ readonly admitted: boolean; readonly why?: string }>
 }
 
-interface RunSchedulesParts {
+interface RunSchedulesDeps {
   readonly store: Pick<ScheduleStore, 'now' | 'claim' | 'untilDue' | 'run' | 'pass' | 'postpone'>
   readonly jobs: Pick<Jobs, 'prepare'>
   readonly placement: Pick<Placement, 'place'>
@@ -59,11 +59,11 @@ export class RunSchedules implements Task {
   readonly name = 'run-schedules'
   /** Results of due ticks: the job was created, skipped as too late or overlapping, or refused. */
   readonly ticks = new Tally(['run', 'passed', 'refused'])
-  readonly #parts: RunSchedulesParts
+  readonly #deps: RunSchedulesDeps
   #period = LONGEST_PERIOD_MS
 
-  constructor(parts: RunSchedulesParts) {
-    this.#parts = parts
+  constructor(deps: RunSchedulesDeps) {
+    this.#deps = deps
   }
 
   /** Time until the next tick, as far as known. */
@@ -74,28 +74,28 @@ export class RunSchedules implements Task {
   /** Handles all due schedules, and determines when the next one is due. */
   async activate(signal: AbortSignal): Promise<void> {
     this.#period = LONGEST_PERIOD_MS
-    if (this.#parts.maintenance?.holdsSchedules()) return
+    if (this.#deps.maintenance?.holdsSchedules()) return
     for (;;) {
-      const due = signal.aborted ? [] : await this.#parts.store.claim(AT_ONCE, LEASE_MS)
+      const due = signal.aborted ? [] : await this.#deps.store.claim(AT_ONCE, LEASE_MS)
       if (due.length === 0) break
       // The ticks are due again when their reservation expires.
-      if (!(await this.#parts.gate.isOpen())) return
+      if (!(await this.#deps.gate.isOpen())) return
       await Promise.all(due.map((each) => this.#step(each)))
     }
-    const wait = (await this.#parts.store.untilDue()) ?? LONGEST_PERIOD_MS
+    const wait = (await this.#deps.store.untilDue()) ?? LONGEST_PERIOD_MS
     this.#period = Math.min(Math.max(wait, SHORTEST_PERIOD_MS), LONGEST_PERIOD_MS)
   }
 
   async #step({ schedule: own, now }: DueSchedule): Promise<void> {
     // A schedule makes up once for the ticks that it has missed in a maintenance, whatever its own rule is.
-    const makesUp = own.nextAt !== null && this.#parts.maintenance?.covers(own.nextAt) === true
+    const makesUp = own.nextAt !== null && this.#deps.maintenance?.covers(own.nextAt) === true
     const schedule = makesUp ? { ...own, missed: 'once' as const } : own
     const due = { schedule, now }
     try {
       const step = nextTick(schedule, now, makesUp ? 0 : GRACE_MS)
       if (step.do === 'pass') {
         this.ticks.add('passed')
-        await this.#parts.store.pass(schedule, step.next, MISSED)
+        await this.#deps.store.pass(schedule, step.next, MISSED)
       }
       if (step.do === 'run') await this.#run(due, step)
     } catch (error) {
@@ -106,17 +106,17 @@ export class RunSchedules implements Task {
   async #run({ schedule }: DueSchedule, step: TickStep & { readonly do: 'run' }): Promise<void> {
     const { id, user, request } = schedule
     const { tick, next } = step
-    const standing = await this.#parts.accounts.check(user)
+    const standing = await this.#deps.accounts.check(user)
     if (!standing.admitted) throw new AtelierError('ACCOUNT_REFUSED', standing.why)
-    const { job, maxUnfinished } = await this.#parts.jobs.prepare(user, request, {
+    const { job, maxUnfinished } = await this.#deps.jobs.prepare(user, request, {
       schedule: id,
       tick,
     })
-    const outcome = await this.#parts.placement.place(jobPlacementWish(job), async (node) => {
-      const made = await this.#parts.store.run(schedule, next, { ...job, node }, maxUnfinished)
+    const outcome = await this.#deps.placement.place(jobPlacementWish(job), async (node) => {
+      const made = await this.#deps.store.run(schedule, next, { ...job, node }, maxUnfinished)
       // Add the job to the cache while the placement still counts it, so that other jobs go to
       // other nodes.
-      if (made.did === 'run') this.#parts.started(made.job)
+      if (made.did === 'run') this.#deps.started(made.job)
       return made
     })
     await this.#made(schedule, step, outcome)
@@ -129,33 +129,30 @@ export class RunSchedules implements Task {
   ): Promise<void> {
     if (outcome.did === 'overlap') {
       this.ticks.add('passed')
-      await this.#parts.store.pass(schedule, next, OVERLAPPED)
+      await this.#deps.store.pass(schedule, next, OVERLAPPED)
     }
-    if (outcome.did === 'exists') await this.#parts.store.pass(schedule, next, null)
+    if (outcome.did === 'exists') await this.#deps.store.pass(schedule, next, null)
     if (outcome.did !== 'run') return
     this.ticks.add('run')
     const reported = { schedule: schedule.id, tick, job: outcome.job.id, node: outcome.job.node }
-    this.#parts.log.info(reported, 'a schedule started its job')
+    this.#deps.log.info(reported, 'a schedule started its job')
   }
 
   async #refused({ schedule }: DueSchedule, cause: unknown): Promise<void> {
     const error = asAtelierError(cause)
     const { id } = schedule
     this.ticks.add('refused')
-    this.#parts.log.warn({ err: error, schedule: id }, 'a schedule could not start its job')
+    this.#deps.log.warn({ err: error, schedule: id }, 'a schedule could not start its job')
     // The problem cannot be recorded; the schedule is due again when its reservation expires.
     if (error.code === 'DATABASE_UNAVAILABLE') return
     try {
-      const now = await this.#parts.store.now()
+      const now = await this.#deps.store.now()
       const step = afterRefusal(schedule, error.code, now)
       const sentence = refusedSentence(error.message, step.do === 'again')
-      if (step.do === 'again') await this.#parts.store.postpone(schedule, step.wait, sentence)
-      else await this.#parts.store.pass(schedule, step.next, sentence)
+      if (step.do === 'again') await this.#deps.store.postpone(schedule, step.wait, sentence)
+      else await this.#deps.store.pass(schedule, step.next, sentence)
     } catch (failure) {
-      this.#parts.log.warn(
-        { err: failure, schedule: id },
-        'cannot record the problem of a schedule',
-      )
+      this.#deps.log.warn({ err: failure, schedule: id }, 'cannot record the problem of a schedule')
     }
   }
 }

@@ -36,7 +36,7 @@ type ScheduleEdit = {
 /** Default limit of schedules per user, because their list has only one page. */
 const SCHEDULES_MOST = 100
 
-interface SchedulesParts {
+interface SchedulesDeps {
   readonly store: ScheduleStore
   readonly jobs: Pick<Jobs, 'prepare' | 'submitJob'>
   readonly limits: Pick<Limits, 'of'>
@@ -47,23 +47,23 @@ interface SchedulesParts {
 
 /** The operations of users on schedules. A task starts the jobs. */
 export class Schedules {
-  readonly #parts: SchedulesParts
+  readonly #deps: SchedulesDeps
 
-  constructor(parts: SchedulesParts) {
-    this.#parts = parts
+  constructor(deps: SchedulesDeps) {
+    this.#deps = deps
   }
 
   /** Returns the schedules of one user or of all, oldest first. */
   async listSchedules(user?: string): Promise<readonly Schedule[]> {
-    return this.#parts.store.list(user)
+    return this.#deps.store.list(user)
   }
 
   /** Returns the user's limit of schedules, and the minimum interval between runs in seconds. */
   async scheduleLimits(
     user: string,
   ): Promise<{ readonly most: number; readonly shortest: number }> {
-    const most = (await this.#parts.limits.of(user)).schedules ?? SCHEDULES_MOST
-    return { most, shortest: this.#parts.shortest() }
+    const most = (await this.#deps.limits.of(user)).schedules ?? SCHEDULES_MOST
+    return { most, shortest: this.#deps.shortest() }
   }
 
   /**
@@ -78,14 +78,14 @@ export class Schedules {
 
   /** Returns the schedule with this id, of any user. Throws SCHEDULE_NOT_FOUND. */
   async findSchedule(id: string): Promise<Schedule> {
-    const schedule = await this.#parts.store.get(id)
+    const schedule = await this.#deps.store.get(id)
     if (schedule === undefined) throw new AtelierError('SCHEDULE_NOT_FOUND')
     return schedule
   }
 
   /** Returns the id of the newest job of a schedule that succeeded. */
   async lastSuccessOf({ id }: Schedule): Promise<string | undefined> {
-    return this.#parts.store.lastSuccess(id)
+    return this.#deps.store.lastSuccess(id)
   }
 
   /**
@@ -95,17 +95,17 @@ export class Schedules {
    */
   async createSchedule(user: string, wish: ScheduleWish, once?: Idempotency): Promise<Schedule> {
     const id = once === undefined ? newId() : idOf(user, once)
-    const earlier = once && (await this.#parts.store.get(id))
+    const earlier = once && (await this.#deps.store.get(id))
     if (earlier !== undefined) return earlier
     const asked = jobRequest(wish.request)
-    await this.#parts.jobs.prepare(user, asked)
-    const most = (await this.#parts.limits.of(user)).schedules ?? SCHEDULES_MOST
-    const request = await this.#parts.keepEnvironment(user, asked)
+    await this.#deps.jobs.prepare(user, asked)
+    const most = (await this.#deps.limits.of(user)).schedules ?? SCHEDULES_MOST
+    const request = await this.#deps.keepEnvironment(user, asked)
     const first = await this.#firstTick(wish)
     const nextAt = wish.enabled ? first : null
     const name = wish.name || request.name
     const cron = plainCron(wish.cron)
-    return this.#parts.store.insert({ ...wish, cron, id, user, name, request, nextAt }, most)
+    return this.#deps.store.insert({ ...wish, cron, id, user, name, request, nextAt }, most)
   }
 
   /**
@@ -116,7 +116,7 @@ export class Schedules {
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       const schedule = await this.getSchedule(user, id)
       const changes = await this.#changes(schedule, edit)
-      const changed = await this.#parts.store.update(id, schedule.version, changes)
+      const changed = await this.#deps.store.update(id, schedule.version, changes)
       if (changed !== undefined) return changed
       await delay(Math.random() * 10 * attempt)
     }
@@ -126,7 +126,7 @@ export class Schedules {
   /** Removes a schedule; its jobs keep running. Throws SCHEDULE_NOT_FOUND. */
   async removeSchedule(user: string, id: string): Promise<void> {
     await this.getSchedule(user, id)
-    if (!(await this.#parts.store.remove(id))) throw new AtelierError('SCHEDULE_NOT_FOUND')
+    if (!(await this.#deps.store.remove(id))) throw new AtelierError('SCHEDULE_NOT_FOUND')
   }
 
   /**
@@ -140,11 +140,11 @@ export class Schedules {
     origin?: Origin,
   ): Promise<SubmittedJob> {
     const { request } = await this.getSchedule(user, id)
-    const submitted = await this.#parts.jobs.submitJob(user, request, once, {
+    const submitted = await this.#deps.jobs.submitJob(user, request, once, {
       schedule: id,
       origin,
     })
-    if (!submitted.replayed) await this.#parts.store.ran(id, submitted.job.id)
+    if (!submitted.replayed) await this.#deps.store.ran(id, submitted.job.id)
     return submitted
   }
 
@@ -165,16 +165,16 @@ export class Schedules {
       environment,
       notify: { ...schedule.request.notify, ...wish.notify },
     })
-    await this.#parts.jobs.prepare(schedule.user, asked)
+    await this.#deps.jobs.prepare(schedule.user, asked)
     const request = changesEnvironment(schedule.request, asked)
-      ? await this.#parts.keepEnvironment(schedule.user, asked)
+      ? await this.#deps.keepEnvironment(schedule.user, asked)
       : asked
     return { ...withoutUnset(plain), ...retimed, request }
   }
 
   async #firstTick(timing: Timing): Promise<Date | null> {
-    const now = await this.#parts.store.now()
-    const problem = timingProblem(timing, this.#parts.shortest(), now)
+    const now = await this.#deps.store.now()
+    const problem = timingProblem(timing, this.#deps.shortest(), now)
     if (problem !== undefined) throw new AtelierError('BAD_REQUEST', problem)
     return tickAfter(timing, now)
   }

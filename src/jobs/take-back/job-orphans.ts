@@ -11,7 +11,7 @@ import type { WorkbenchJob } from '../workbench-job.ts'
 /** How many rows one statement reads. */
 const BATCH = 500
 
-interface JobOrphansParts {
+interface JobOrphansDeps {
   readonly node: string
   readonly store: Pick<JobStore, 'some' | 'takeBack'>
   readonly unfinished: Pick<RunningJobs, 'apply'>
@@ -29,14 +29,14 @@ interface JobOrphansParts {
  * whose rows have ended, for example while their server was lost.
  */
 export class JobOrphans {
-  readonly #parts: JobOrphansParts
+  readonly #deps: JobOrphansDeps
   /** When each Launcher job was first asked to stop, in running time. */
   readonly #stoppedAt = new Map<string, number>()
   /** The Launcher jobs that carry no valid copy of their row. */
   readonly #withoutCopy = new Set<string>()
 
-  constructor(parts: JobOrphansParts) {
-    this.#parts = parts
+  constructor(deps: JobOrphansDeps) {
+    this.#deps = deps
   }
 
   /** Checks the active Launcher jobs. `jobs` are this node's rows that have not ended. Throws DATABASE_UNAVAILABLE. */
@@ -52,7 +52,7 @@ export class JobOrphans {
 
   /** Compares Launcher jobs with their rows. Returns false if one is still to be taken back. Throws DATABASE_UNAVAILABLE. */
   async check(found: readonly FoundJob[]): Promise<boolean> {
-    const { store, runs, keptFor, log } = this.#parts
+    const { store, runs, keptFor, log } = this.#deps
     let isDone = true
     for (let from = 0; from < found.length; from += BATCH) {
       const batch = found.slice(from, from + BATCH)
@@ -74,7 +74,7 @@ export class JobOrphans {
   }
 
   async #stop({ id, job }: FoundJob): Promise<void> {
-    const { runs, stopTimeout, log } = this.#parts
+    const { runs, stopTimeout, log } = this.#deps
     const since = this.#stoppedAt.get(job.id)
     if (since === undefined) {
       this.#stoppedAt.set(job.id, runningTime())
@@ -85,7 +85,7 @@ export class JobOrphans {
 
   /** Returns false if the row could not be written yet. */
   async #takeBack(found: FoundJob, row: WorkbenchJob | undefined): Promise<boolean> {
-    const { node, store, unfinished, externalClusters, log } = this.#parts
+    const { node, store, unfinished, externalClusters, log } = this.#deps
     const copy = row === undefined ? await this.#copyOf(found) : this.#copyOfRow(found, row)
     if (copy === undefined) return true
     // The node that has followed the job so far has its output.
@@ -103,16 +103,16 @@ export class JobOrphans {
   async #copyOf(found: FoundJob): Promise<JobCopy | undefined> {
     const { id, job } = found
     if (this.#withoutCopy.has(job.id)) return undefined
-    const copy = await this.#parts.runs.copyOf(found)
+    const copy = await this.#deps.runs.copyOf(found)
     if (copy !== undefined) return copy
     this.#withoutCopy.add(job.id)
     const about = { job: id, user: job.user, launcherJob: job.id }
-    this.#parts.log.warn(about, 'the database has forgotten a job that has no copy of its row')
+    this.#deps.log.warn(about, 'the database has forgotten a job that has no copy of its row')
     return undefined
   }
 
   #copyOfRow(found: FoundJob, row: WorkbenchJob): JobCopy | undefined {
-    const epoch = this.#parts.runs.epochOf(found)
+    const epoch = this.#deps.runs.epochOf(found)
     const isSame = epoch !== undefined && found.job.user === row.user
     return isSame ? { ...copyOfJob(row), epoch } : undefined
   }

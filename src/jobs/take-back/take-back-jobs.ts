@@ -25,7 +25,7 @@ export interface CheckStore {
   markChecked(node: string, incarnation: string): Promise<void>
 }
 
-interface TakeBackJobsParts {
+interface TakeBackJobsDeps {
   readonly node: string
   readonly checks: Pick<CheckStore, 'unchecked' | 'markChecked'>
   readonly runs: Pick<JobRuns, 'all'>
@@ -42,17 +42,17 @@ interface TakeBackJobsParts {
 export class TakeBackJobs implements Task {
   readonly name = 'take-back-jobs'
   readonly period = 2000
-  readonly #parts: TakeBackJobsParts
+  readonly #deps: TakeBackJobsDeps
   /** The parts of the check that are done, by incarnation and name. */
   #done = new Set<string>()
 
-  constructor(parts: TakeBackJobsParts) {
-    this.#parts = parts
+  constructor(deps: TakeBackJobsDeps) {
+    this.#deps = deps
   }
 
   /** Checks what is not done yet. Throws DATABASE_UNAVAILABLE and LAUNCHER_UNAVAILABLE. */
   async activate(): Promise<void> {
-    const { node, checks, runs, orphans, reader, reconcilers } = this.#parts
+    const { node, checks, runs, orphans, reader, reconcilers } = this.#deps
     const incarnation = await checks.unchecked(node)
     if (incarnation === undefined) return
     let isComplete = true
@@ -81,21 +81,21 @@ export class TakeBackJobs implements Task {
  * schedule, and a repeated request. The row may say that the job has not run, while the Launcher of any node knows better.
  */
 export class TakeBackGate {
-  readonly #parts: { readonly checks: Pick<CheckStore, 'checks'>; readonly log: Log }
+  readonly #deps: { readonly checks: Pick<CheckStore, 'checks'>; readonly log: Log }
   #closed: { readonly incarnation: string; readonly since: number } | undefined
 
-  constructor(parts: { readonly checks: Pick<CheckStore, 'checks'>; readonly log: Log }) {
-    this.#parts = parts
+  constructor(deps: { readonly checks: Pick<CheckStore, 'checks'>; readonly log: Log }) {
+    this.#deps = deps
   }
 
   /** True once all nodes that are not lost have taken back their jobs, or after 30 s. Throws DATABASE_UNAVAILABLE. */
   async isOpen(): Promise<boolean> {
-    const { incarnation, behind } = await this.#parts.checks.checks()
+    const { incarnation, behind } = await this.#deps.checks.checks()
     const nodes = behind.filter(({ isLost }) => !isLost).map(({ name }) => name)
     if (nodes.length === 0) return true
     if (this.#closed?.incarnation !== incarnation) {
       this.#closed = { incarnation, since: performance.now() }
-      this.#parts.log.info({ nodes }, 'new jobs wait until all nodes have checked the database')
+      this.#deps.log.info({ nodes }, 'new jobs wait until all nodes have checked the database')
     }
     return performance.now() - this.#closed.since > PATIENCE_MS
   }
@@ -108,6 +108,6 @@ export class TakeBackGate {
 
   /** Returns the nodes whose Launchers may know jobs that the database has forgotten. Throws DATABASE_UNAVAILABLE. */
   async behind(): Promise<readonly string[]> {
-    return (await this.#parts.checks.checks()).behind.map(({ name }) => name)
+    return (await this.#deps.checks.checks()).behind.map(({ name }) => name)
   }
 }

@@ -30,7 +30,7 @@ const ATTEMPTS = 3
 /** How long the last data of an IDE that has ended may take to reach the nodes, in ms. */
 const LAST_DATA_MS = 2_000
 
-interface AgentServerParts {
+interface AgentServerDeps {
   readonly key: Buffer
   readonly socket: string
   readonly processes: Pick<SessionProcesses, 'usage' | 'ports'>
@@ -38,17 +38,17 @@ interface AgentServerParts {
 
 /** Starts a server on the first free one of these ports. Throws if none is free. */
 export async function startServer(
-  parts: AgentServerParts,
+  deps: AgentServerDeps,
   ports: readonly number[],
 ): Promise<AgentServer> {
-  const server = new AgentServer(parts)
+  const server = new AgentServer(deps)
   await server.listen(ports)
   return server
 }
 
 /** Connects nodes to the session on this host. */
 class AgentServer {
-  readonly #parts: AgentServerParts
+  readonly #deps: AgentServerDeps
   readonly #server: Server
   readonly #questions: HttpServer
   readonly #destinations = new WeakMap<object, AgentDestination>()
@@ -57,8 +57,8 @@ class AgentServer {
   readonly #open = new Set<Socket>()
   #hasListened = false
 
-  constructor(parts: AgentServerParts) {
-    this.#parts = parts
+  constructor(deps: AgentServerDeps) {
+    this.#deps = deps
     this.#questions = createHttpServer((request, response) => {
       this.#answer(request.url).then(
         (answer) => {
@@ -133,7 +133,7 @@ class AgentServer {
     const destination = destinationOf(identity)
     if (destination === undefined) return null
     this.#destinations.set(socket, destination)
-    return this.#parts.key
+    return this.#deps.key
   }
 
   #accept(socket: TLSSocket): void {
@@ -166,7 +166,7 @@ class AgentServer {
   ): Promise<Socket | number> {
     if (destination === 'ide') return this.#connectToIde(client)
     if (destination !== 'ssh') return this.#connectToApp(client, destination)
-    const front = await connectToSshFront(dirname(this.#parts.socket), async (path) => {
+    const front = await connectToSshFront(dirname(this.#deps.socket), async (path) => {
       const socket = await open(client, { path })
       return socket instanceof Object ? socket : undefined
     })
@@ -177,7 +177,7 @@ class AgentServer {
   async #connectToIde(client: Socket): Promise<Socket | number> {
     const begin = performance.now()
     for (;;) {
-      const socket = await open(client, { path: this.#parts.socket })
+      const socket = await open(client, { path: this.#deps.socket })
       if (socket instanceof Object) {
         this.#hasListened = true
         return socket
@@ -196,7 +196,7 @@ class AgentServer {
     { address, port }: Pick<JobPort, 'address' | 'port'>,
   ): Promise<Socket | number> {
     const listener = async () =>
-      (await this.#parts.processes.ports()).find(
+      (await this.#deps.processes.ports()).find(
         (each) => each.port === port && each.address === address,
       )?.listener
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -211,8 +211,8 @@ class AgentServer {
   }
 
   async #answer(path: string | undefined): Promise<unknown> {
-    if (path === '/usage') return this.#parts.processes.usage()
-    if (path === '/ports') return this.#parts.processes.ports()
+    if (path === '/usage') return this.#deps.processes.usage()
+    if (path === '/ports') return this.#deps.processes.ports()
     if (path === '/health') return { protocol: 1 }
     return undefined
   }

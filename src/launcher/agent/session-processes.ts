@@ -17,7 +17,7 @@ import { servedPorts } from '../plugins/kit/served-ports.ts'
 /** Reading all of /proc is slow, and the usage of a shorter time says little, in ms. */
 const USAGE_APART_MS = 1_000
 
-interface SessionProcessesParts {
+interface SessionProcessesDeps {
   /** The id in the environment of these processes. */
   readonly id: string
   readonly uid: number
@@ -25,14 +25,14 @@ interface SessionProcessesParts {
 
 /** The processes of the agent's session, which the local plugin would also count as those of one job. */
 export class SessionProcesses {
-  readonly #parts: SessionProcessesParts
+  readonly #deps: SessionProcessesDeps
   #leader: Leader | null = null
   #sample: UsageSample = { at: performance.now(), cpuSeconds: 0 }
   #usage: Omit<JobUsage, 'id'> | undefined
   #ports: Promise<readonly JobPort[]> | undefined
 
-  constructor(parts: SessionProcessesParts) {
-    this.#parts = parts
+  constructor(deps: SessionProcessesDeps) {
+    this.#deps = deps
   }
 
   /** Sets the process of the session's command, which leads its own group. */
@@ -67,14 +67,14 @@ export class SessionProcesses {
   ports(): Promise<readonly JobPort[]> {
     this.#ports ??= nextTurn().then(() => {
       this.#ports = undefined
-      const { uid } = this.#parts
+      const { uid } = this.#deps
       return servedPorts({ record: { uid }, processes: this.list })
     })
     return this.#ports
   }
 
   #of(all: readonly Process[]): Process[] {
-    const { id, uid } = this.#parts
+    const { id, uid } = this.#deps
     const leader = this.#leader
     const others = processesOfJob(all, { id, uid, leader, confined: new Set() })
     const first = all.filter(

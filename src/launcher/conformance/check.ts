@@ -3,7 +3,7 @@ import type { Conversation } from './conversation.ts'
 import type { Jobs } from './jobs.ts'
 
 /** What a check works with: the shared plugin, and jobs that are stopped after the check. */
-export interface CheckParts {
+export interface CheckDeps {
   readonly bench: Bench
   readonly plugin: Conversation
   readonly jobs: Jobs
@@ -20,5 +20,5 @@ export interface Check {
    * Resolves if the plugin meets the requirement. Throws CheckFailure if it does not, and NotSupported if the plugin
    * reports that it does not support it.
    */
-  run(parts: CheckParts): Promise<void>
+  run(deps: CheckDeps): Promise<void>
 }

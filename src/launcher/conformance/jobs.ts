@@ -16,16 +16,16 @@ export const LONG = 'exec sleep 300'
 
 /** Submits and queries jobs with the bench's account. */
 export class Jobs {
-  readonly #parts
+  readonly #deps
   readonly #submitted = new Set<string>()
 
-  constructor(parts: { bench: Bench; plugin: Conversation }) {
-    this.#parts = parts
+  constructor(deps: { bench: Bench; plugin: Conversation }) {
+    this.#deps = deps
   }
 
   /** Returns the request that submits a job for /bin/sh. `more` contains additional fields of the job. */
   submission(script: string, more: object = {}): Question {
-    const { user, mark, pluginName, image } = this.#parts.bench
+    const { user, mark, pluginName, image } = this.#deps.bench
     const job = {
       user,
       name: 'check',
@@ -43,7 +43,7 @@ export class Jobs {
 
   /** Submits a job for /bin/sh. Throws CheckFailure unless the response has exactly one job. */
   async submit(script: string, more: object = {}): Promise<ReportedJob> {
-    const answer = await this.#parts.plugin.ask(this.submission(script, more), 'a submission')
+    const answer = await this.#deps.plugin.ask(this.submission(script, more), 'a submission')
     return this.accepted(answer)
   }
 
@@ -133,13 +133,13 @@ export class Jobs {
   /** Sends a request about a job and returns the first response. */
   async ask(messageType: number, jobId: string, more: object = {}): Promise<Message> {
     const what = `request ${messageType} about ${jobId === '*' ? 'all jobs' : 'a job'}`
-    return this.#parts.plugin.ask(this.about(messageType, jobId, more), what)
+    return this.#deps.plugin.ask(this.about(messageType, jobId, more), what)
   }
 
   /** Kills the submitted jobs that are still running, if the plugin supports it. */
   async clear(): Promise<void> {
     for (const id of this.#submitted) {
-      if (this.#parts.plugin.ending !== undefined) return
+      if (this.#deps.plugin.ending !== undefined) return
       const answer = await this.tryControl(id, 'kill')
       if (errorIn(answer)?.errorCode === PLUGIN_ERROR.invalidJobState) {
         const { status } = await this.get(id)
@@ -149,15 +149,15 @@ export class Jobs {
   }
 
   get #asUser(): object {
-    return { username: this.#parts.bench.user, requestUsername: this.#parts.bench.user }
+    return { username: this.#deps.bench.user, requestUsername: this.#deps.bench.user }
   }
 
   async #when(id: string, what: string, isIt: (job: ReportedJob) => boolean): Promise<ReportedJob> {
-    const deadline = performance.now() + this.#parts.bench.timeout
+    const deadline = performance.now() + this.#deps.bench.timeout
     for (;;) {
       const job = await this.get(id)
       if (isIt(job)) return job
-      const seconds = this.#parts.bench.timeout / 1000
+      const seconds = this.#deps.bench.timeout / 1000
       expect(
         performance.now() < deadline,
         `Timed out after ${seconds} s while waiting for ${what}, which is ${job.status}.`,

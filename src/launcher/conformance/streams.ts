@@ -8,27 +8,27 @@ import { expect } from './verdict.ts'
 
 class AnswerStream<S extends z.ZodType> {
   readonly requestId: number
-  readonly #parts
+  readonly #deps
 
   /** Sends the request. */
-  constructor(parts: { plugin: Conversation; question: Question; schema: S; what: string }) {
-    this.#parts = parts
-    this.requestId = parts.plugin.send({ ...parts.question, cancel: false })
+  constructor(deps: { plugin: Conversation; question: Question; schema: S; what: string }) {
+    this.#deps = deps
+    this.requestId = deps.plugin.send({ ...deps.question, cancel: false })
   }
 
   /** Returns the responses so far. Throws CheckFailure if one is invalid, and NotSupported if the plugin reports that. */
   reported(): z.output<S>[] {
-    return this.raw().map((message) => answerOf(message, this.#parts.schema, this.#parts.what))
+    return this.raw().map((message) => answerOf(message, this.#deps.schema, this.#deps.what))
   }
 
   /** Returns the responses so far without validation. */
   raw(): readonly Message[] {
-    return this.#parts.plugin.answers(this.requestId)
+    return this.#deps.plugin.answers(this.requestId)
   }
 
   /** Waits until the responses satisfy `isIt`. */
   async until(isIt: (reported: z.output<S>[]) => boolean, what: string): Promise<z.output<S>[]> {
-    return this.#parts.plugin.until(() => {
+    return this.#deps.plugin.until(() => {
       const reported = this.reported()
       return isIt(reported) ? reported : undefined
     }, what)
@@ -36,22 +36,22 @@ class AnswerStream<S extends z.ZodType> {
 
   /** Closes the stream like a Launcher. */
   cancel(): void {
-    this.#parts.plugin.sendAs(this.requestId, { ...this.#parts.question, cancel: true })
+    this.#deps.plugin.sendAs(this.requestId, { ...this.#deps.question, cancel: true })
   }
 }
 
-export interface StreamParts {
+export interface StreamDeps {
   readonly plugin: Conversation
   readonly jobs: Jobs
 }
 
 /** Streams the status of a job, or of all jobs (`*`). `more` contains additional fields of the request. */
-export function statusStream({ plugin, jobs }: StreamParts, id: string, more: object = {}) {
+export function statusStream({ plugin, jobs }: StreamDeps, id: string, more: object = {}) {
   const question = jobs.about(REQUEST.status, id, more)
   return new AnswerStream({ plugin, question, schema: statusAnswer, what: 'a job status' })
 }
 
-export function usageStream({ plugin, jobs }: StreamParts, id: string) {
+export function usageStream({ plugin, jobs }: StreamDeps, id: string) {
   const question = jobs.about(REQUEST.usage, id)
   return new AnswerStream({
     plugin,
@@ -62,7 +62,7 @@ export function usageStream({ plugin, jobs }: StreamParts, id: string) {
 }
 
 /** Streams the output of a job: 0 for stdout, 1 for stderr, 2 for both. */
-export function outputStream({ plugin, jobs }: StreamParts, id: string, outputType: 0 | 1 | 2) {
+export function outputStream({ plugin, jobs }: StreamDeps, id: string, outputType: 0 | 1 | 2) {
   const question = jobs.about(REQUEST.output, id, { outputType })
   return new AnswerStream({ plugin, question, schema: outputAnswer, what: 'the output of a job' })
 }
@@ -74,11 +74,11 @@ export function untilComplete(stream: AnswerStream<typeof outputAnswer>) {
 
 /** Returns the complete output of a job. */
 export async function wholeOutput(
-  parts: StreamParts,
+  deps: StreamDeps,
   id: string,
   outputType: 0 | 1 | 2,
 ): Promise<string> {
-  const reported = await untilComplete(outputStream(parts, id, outputType))
+  const reported = await untilComplete(outputStream(deps, id, outputType))
   const before = reported.slice(0, -1)
   expect(!before.some(({ complete }) => complete), 'The output continues after `complete`.')
   return reported.map(({ output }) => output).join('')

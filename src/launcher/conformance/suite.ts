@@ -1,5 +1,5 @@
 import { Bench, type BenchOptions } from './bench.ts'
-import type { Check, CheckParts } from './check.ts'
+import type { Check, CheckDeps } from './check.ts'
 import { controlChecks } from './checks/control-checks.ts'
 import { faultChecks } from './checks/fault-checks.ts'
 import { listChecks } from './checks/list-checks.ts'
@@ -82,17 +82,17 @@ async function verdictOn(check: Check, bench: Bench): Promise<Verdict> {
 
 /** Runs a check and returns the error if it did not pass. */
 async function attempt(check: Check, bench: Bench): Promise<Error | undefined> {
-  let parts: CheckParts | undefined
+  let deps: CheckDeps | undefined
   try {
     const plugin = await bench.plugin()
-    parts = { bench, plugin, jobs: new Jobs({ bench, plugin }) }
-    await check.run(parts)
+    deps = { bench, plugin, jobs: new Jobs({ bench, plugin }) }
+    await check.run(deps)
     return undefined
   } catch (error) {
     return error instanceof Error ? error : new Error(String(error))
   } finally {
     // Other checks report problems with stopping jobs.
-    await parts?.jobs.clear().catch(() => undefined)
+    await deps?.jobs.clear().catch(() => undefined)
   }
 }
 

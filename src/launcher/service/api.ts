@@ -8,13 +8,13 @@ import type { AccountProgram } from './accounts/account-program.ts'
 import { accountRoutes } from './accounts/account-routes.ts'
 import type { ServerAccounts } from './accounts/assignment.ts'
 import { milliseconds } from './job.ts'
-import { jobRoutes, type RouteParts, sendLines, userOf } from './job-routes.ts'
+import { jobRoutes, type RouteDeps, sendLines, userOf } from './job-routes.ts'
 import { loadBalancerNode, time } from './job-schemas.ts'
 import type { NewUser, PasswordSignIn, PromptAnswer } from './launcher.ts'
 import { fromPluginError, PluginError } from './plugin-error.ts'
 import { OUTPUT_TYPES } from './protocol.ts'
 import type { SignIn } from './sign-in.ts'
-import { runTeamOrder, type TeamFolderParts, teamOrder } from './team-folders.ts'
+import { runTeamOrder, type TeamFolderDeps, teamOrder } from './team-folders.ts'
 
 /** The query for a Launcher cluster: its name, `*` for all, or nothing for the default one. */
 const clusterQuery = z.object({ cluster: z.string().optional() })
@@ -50,9 +50,9 @@ const newUser = z.object({
   claims: z.record(z.string(), z.unknown()),
 }) satisfies z.ZodType<NewUser>
 
-interface LauncherApiParts extends Omit<RouteParts, 'router'>, SignInRouteParts {
+interface LauncherApiDeps extends Omit<RouteDeps, 'router'>, SignInRouteDeps {
   readonly accounts?: ServerAccounts | undefined
-  readonly teams?: TeamFolderParts | undefined
+  readonly teams?: TeamFolderDeps | undefined
 }
 
 /** The Launcher's HTTP API. Requests about jobs name the user in a header. */
@@ -62,7 +62,7 @@ export function launcherApi({
   accounts,
   teams,
   ...more
-}: LauncherApiParts): Koa {
+}: LauncherApiDeps): Koa {
   const router = new Router()
   const parts = { router, ...more }
   signInRoutes(router, { signIn, accountProgram })
@@ -106,7 +106,7 @@ async function answerErrors(ctx: Context, next: Next, log: Log): Promise<void> {
 }
 
 /** Routes for the Launcher and its clusters: status, metrics, features, load balancer nodes and reload. */
-function clusterRoutes({ router, jobs }: RouteParts): void {
+function clusterRoutes({ router, jobs }: RouteDeps): void {
   router.get('/status', (ctx) => {
     ctx.body = jobs.status()
   })
@@ -136,7 +136,7 @@ function clusterRoutes({ router, jobs }: RouteParts): void {
  * Routes that stream information about jobs as lines of JSON. They must come before `/jobs/:id`, because `events` is
  * not a job.
  */
-function jobStreamRoutes({ router, jobs, log }: RouteParts): void {
+function jobStreamRoutes({ router, jobs, log }: RouteDeps): void {
   router.get('/jobs/events', async (ctx) => {
     const { cluster } = parseInput(clusterQuery, ctx.query)
     sendLines(ctx, await jobs.watch(userOf(ctx), cluster), log)
@@ -160,14 +160,14 @@ function jobStreamRoutes({ router, jobs, log }: RouteParts): void {
   })
 }
 
-interface SignInRouteParts {
+interface SignInRouteDeps {
   /** Undefined if users do not sign in with a password. */
   readonly signIn: Pick<SignIn, 'authenticate' | 'answerPrompt'> | undefined
   readonly accountProgram?: Pick<AccountProgram, 'create'> | undefined
 }
 
 /** Signs an account in with its password, and creates the accounts of new users. */
-function signInRoutes(router: Router, { signIn, accountProgram }: SignInRouteParts): void {
+function signInRoutes(router: Router, { signIn, accountProgram }: SignInRouteDeps): void {
   router.post('/accounts', async (ctx) => {
     if (accountProgram === undefined) throw new AtelierError('NOT_FOUND')
     await accountProgram.create(parseInput(newUser, ctx.request.body))

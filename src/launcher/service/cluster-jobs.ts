@@ -28,7 +28,7 @@ import { RESPONSES } from './protocol.ts'
 /** The fields that are needed to filter jobs and to check access. */
 const NEEDED_FIELDS = ['id', 'user', 'status', 'tags', 'submissionTime'] as const
 
-interface ClusterJobsParts {
+interface ClusterJobsDeps {
   readonly plugin: PluginProcess
   /** The names of this Launcher cluster and of the default one. */
   readonly name: string
@@ -46,14 +46,14 @@ interface ClusterJobsParts {
  * time. It rejects impossible reports from the plugin, and throws the plugin's PluginErrors.
  */
 export class ClusterJobs {
-  readonly #parts: ClusterJobsParts
+  readonly #deps: ClusterJobsDeps
   readonly #guard: JobGuard
   readonly #feed: JobFeed
   readonly #submissions: Submissions
 
-  constructor(parts: ClusterJobsParts) {
-    const { plugin, log } = parts
-    this.#parts = parts
+  constructor(deps: ClusterJobsDeps) {
+    const { plugin, log } = deps
+    this.#deps = deps
     this.#guard = new JobGuard({ log })
     this.#feed = new JobFeed({ plugin, readJob: (id) => this.#read(this.requested('*', id)), log })
     this.#submissions = new Submissions({ plugin })
@@ -61,7 +61,7 @@ export class ClusterJobs {
 
   /** Starts to follow the plugin's reports. */
   start(): void {
-    this.#parts.plugin.onReady(() => this.#guard.reset())
+    this.#deps.plugin.onReady(() => this.#guard.reset())
     this.#feed.start()
   }
 
@@ -78,7 +78,7 @@ export class ClusterJobs {
 
   /** Starts a job, once per key. */
   async submit(spec: JobSpec, key: string): Promise<Job> {
-    const { name, instanceId, checkUser, places } = this.#parts
+    const { name, instanceId, checkUser, places } = this.#deps
     await checkUser?.(spec.user)
     const placed = places === undefined ? spec : withPlaces(spec, places)
     const job = await this.#submissions.submit({ ...placed, cluster: name, instanceId }, key)
@@ -90,7 +90,7 @@ export class ClusterJobs {
     const owner = user === '*' ? (of ?? '*') : user
     const fields = query.fields?.length ? [...new Set([...NEEDED_FIELDS, ...query.fields])] : []
     const request = listRequest(owner, query, fields)
-    const { jobs } = await this.#parts.plugin.request(request, RESPONSES.jobs)
+    const { jobs } = await this.#deps.plugin.request(request, RESPONSES.jobs)
     return this.#guard
       .checkAll(jobs)
       .filter((job) => mayAccess(user, job) && mayAccess(of ?? '*', job) && isWantedJob(job, query))
@@ -117,18 +117,18 @@ export class ClusterJobs {
 
   /** Returns a job with its id outside the Launcher cluster. */
   qualified(job: Job): Job {
-    const { name, standard } = this.#parts
+    const { name, standard } = this.#deps
     return { ...job, cluster: name, id: qualifiedId({ cluster: name, id: job.id }, standard) }
   }
 
   /** Returns a job for a request without checking access. */
   requested(user: User, id: string): RequestedJob {
-    const { name: cluster, standard } = this.#parts
+    const { name: cluster, standard } = this.#deps
     return { user, id, qualifiedId: qualifiedId({ cluster, id }, standard) }
   }
 
   async #read(requested: RequestedJob): Promise<Job | undefined> {
-    const { jobs } = await this.#parts.plugin.request(getRequest(requested), RESPONSES.jobs)
+    const { jobs } = await this.#deps.plugin.request(getRequest(requested), RESPONSES.jobs)
     const [job] = jobs
     if (job === undefined) return undefined
     if (job.id === requested.id) return this.#guarded(job)

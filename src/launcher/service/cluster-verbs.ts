@@ -32,11 +32,11 @@ export class ClusterVerbs {
   readonly #output: PluginOutput
   readonly #log: ClusterLog
 
-  constructor(parts: { plugin: PluginProcess; jobs: ClusterJobs; log: ClusterLog }) {
-    this.#plugin = parts.plugin
-    this.#jobs = parts.jobs
-    this.#output = new PluginOutput(parts)
-    this.#log = parts.log
+  constructor(deps: { plugin: PluginProcess; jobs: ClusterJobs; log: ClusterLog }) {
+    this.#plugin = deps.plugin
+    this.#jobs = deps.jobs
+    this.#output = new PluginOutput(deps)
+    this.#log = deps.log
   }
 
   async info(user: User): Promise<ClusterInfo> {

@@ -43,14 +43,14 @@ export class LauncherCluster {
 
   /** `standard` is the name of the default cluster, and `instanceId` identifies the Launcher in its jobs. */
   constructor(
-    parts: ClusterOptions & { standard: string; instanceId?: string | undefined; log: Log },
+    deps: ClusterOptions & { standard: string; instanceId?: string | undefined; log: Log },
   ) {
-    const { name, isRequired, standard, instanceId, checkUser, places } = parts
-    const log = clusterLog(parts.log, name)
+    const { name, isRequired, standard, instanceId, checkUser, places } = deps
+    const log = clusterLog(deps.log, name)
     this.name = name
     this.isRequired = isRequired
     this.#log = log
-    const plugin = new PluginProcess({ ...parts, log })
+    const plugin = new PluginProcess({ ...deps, log })
     this.#plugin = plugin
     this.jobs = new ClusterJobs({ plugin, name, standard, instanceId, checkUser, places, log })
     this.verbs = new ClusterVerbs({ plugin, jobs: this.jobs, log })

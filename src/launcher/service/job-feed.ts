@@ -11,7 +11,7 @@ export type JobListener = (job: Job) => void
 /** The time between two attempts to follow a plugin, in ms. */
 const RETRY_AFTER = 500
 
-interface JobFeedParts {
+interface JobFeedDeps {
   readonly plugin: PluginProcess
   readonly readJob: (id: string) => Promise<Job | undefined>
   readonly log: ClusterLog
@@ -22,7 +22,7 @@ interface JobFeedParts {
  * restart, it passes all jobs again. It caches nothing and reads each changed job from the plugin.
  */
 export class JobFeed {
-  readonly #parts: JobFeedParts
+  readonly #deps: JobFeedDeps
   readonly #listeners = new Set<JobListener>()
   readonly #stopping = new AbortController()
   readonly #changed = new Set<string>()
@@ -30,8 +30,8 @@ export class JobFeed {
   #following: Promise<void> | undefined
 
   /** `readJob` reads a job by its id in the plugin, and may throw a PluginError. */
-  constructor(parts: JobFeedParts) {
-    this.#parts = parts
+  constructor(deps: JobFeedDeps) {
+    this.#deps = deps
   }
 
   start(): void {
@@ -54,8 +54,8 @@ export class JobFeed {
   async #follow(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {
-        await this.#parts.plugin.ready(signal)
-        const statuses = this.#parts.plugin.connection.stream(statusRequest(), RESPONSES.status)
+        await this.#deps.plugin.ready(signal)
+        const statuses = this.#deps.plugin.connection.stream(statusRequest(), RESPONSES.status)
         const abort = () => statuses.destroy()
         signal.addEventListener('abort', abort, { once: true })
         try {
@@ -65,7 +65,7 @@ export class JobFeed {
         }
       } catch (error) {
         if (signal.aborted) return
-        this.#parts.log.debug({ err: error }, 'Cannot follow the status of the jobs')
+        this.#deps.log.debug({ err: error }, 'Cannot follow the status of the jobs')
       }
       await delay(RETRY_AFTER, undefined, { signal }).catch(() => {})
     }
@@ -87,12 +87,12 @@ export class JobFeed {
 
   async #read(id: string): Promise<Job | undefined> {
     try {
-      return await this.#parts.readJob(id)
+      return await this.#deps.readJob(id)
     } catch (error) {
       // After any other error, the job has expired, or the plugin has exited and will report every job after its
       // restart.
       if (error instanceof PluginError && error.errorCode === PLUGIN_ERROR.timeout) {
-        this.#parts.log.warn({ job: id }, 'Cannot read a changed job; trying again')
+        this.#deps.log.warn({ job: id }, 'Cannot read a changed job; trying again')
         this.#changed.add(id)
       }
       return undefined

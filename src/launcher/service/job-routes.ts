@@ -84,7 +84,7 @@ const jobsQuery = z
   }))
 
 /** Routes to submit, list, view and control jobs. */
-export function jobRoutes({ router, jobs }: RouteParts): void {
+export function jobRoutes({ router, jobs }: RouteDeps): void {
   router.get('/jobs', async (ctx) => {
     const query = parseInput(jobsQuery, ctx.query)
     const found = await jobs.list(userOf(ctx), query)
@@ -127,7 +127,7 @@ export function jobRoutes({ router, jobs }: RouteParts): void {
   })
 }
 
-export interface RouteParts {
+export interface RouteDeps {
   readonly router: Router
   readonly jobs: LauncherJobs
   readonly log: Log

@@ -61,19 +61,19 @@ export class LauncherJobs {
   #nodes: readonly LoadBalancerNode[] = []
 
   /** The first cluster is the default one, and at least one is required. `instanceId` identifies the Launcher in its jobs. */
-  constructor(parts: {
+  constructor(deps: {
     clusters: readonly ClusterOptions[]
     instanceId?: string | undefined
     privatePorts?: PrivatePortsOptions | undefined
     log: Log
   }) {
-    const { clusters, log } = parts
+    const { clusters, log } = deps
     const [first] = clusters
     if (first === undefined) throw new Error('the Launcher has no cluster')
     const more = {
       standard: first.name,
       log,
-      instanceId: parts.instanceId,
+      instanceId: deps.instanceId,
     }
     this.#standard = first.name
     this.#options = clusters
@@ -83,7 +83,7 @@ export class LauncherJobs {
     )
     const liveJobs = (name: string) => this.#cluster(name).jobs.list('*', LIVE_JOBS)
     this.privatePorts =
-      parts.privatePorts && new PrivatePorts({ ...parts.privatePorts, liveJobs, log })
+      deps.privatePorts && new PrivatePorts({ ...deps.privatePorts, liveJobs, log })
   }
 
   /** Starts all plugins. Throws if a required one cannot start. */

@@ -45,12 +45,12 @@ export class PluginConnection {
    * `input` is the plugin's standard input. Pass its output to `read`. `maximum` is the maximum size of a message in
    * bytes.
    */
-  constructor(parts: {
+  constructor(deps: {
     input: Writable
     maximum?: number | undefined
     onReport?: (report: PluginReport) => void
   }) {
-    const { input, maximum = MAX_MESSAGE_BYTES, onReport = () => {} } = parts
+    const { input, maximum = MAX_MESSAGE_BYTES, onReport = () => {} } = deps
     this.#input = new PluginInput({ stream: input, maximum })
     this.#maximum = maximum
     this.#onReport = onReport

@@ -15,7 +15,7 @@ const READ_MOST = 5_000
 /** A plugin that exits `times` in a row `within` these ms of a request for output gets no such request for `pause` ms. */
 const CRASHES = { times: 3, within: 5_000, pause: 300_000 }
 
-interface PluginOutputParts {
+interface PluginOutputDeps {
   readonly plugin: Pick<PluginProcess, 'connection' | 'isForeign' | 'outputForm' | 'onExit'>
   readonly log: ClusterLog
 }
@@ -25,14 +25,14 @@ interface PluginOutputParts {
  * one could then never report how its jobs end, so these requests pause.
  */
 export class PluginOutput {
-  readonly #parts: PluginOutputParts
+  readonly #deps: PluginOutputDeps
   #askedAt = -Infinity
   #crashes = 0
   #pausedUntil = -Infinity
 
-  constructor(parts: PluginOutputParts) {
-    this.#parts = parts
-    if (parts.plugin.isForeign) parts.plugin.onExit(() => this.#noteExit())
+  constructor(deps: PluginOutputDeps) {
+    this.#deps = deps
+    if (deps.plugin.isForeign) deps.plugin.onExit(() => this.#noteExit())
   }
 
   /** Streams a job's output from the beginning until the job ends. Throws a PluginError. */
@@ -68,7 +68,7 @@ export class PluginOutput {
   }
 
   #open(job: RequestedJob, wanted: { type: OutputType } | { tailBytes: number }) {
-    const { connection, outputForm: form } = this.#parts.plugin
+    const { connection, outputForm: form } = this.#deps.plugin
     if (runningTime() < this.#pausedUntil) {
       throw new PluginError(
         PLUGIN_ERROR.pluginRestarted,
@@ -85,7 +85,7 @@ export class PluginOutput {
     if (this.#crashes < CRASHES.times) return
     this.#pausedUntil = runningTime() + CRASHES.pause
     const text = 'The plugin crashes when it is asked for output; jobs continue without output'
-    this.#parts.log.error({ retryInSeconds: CRASHES.pause / 1000 }, text)
+    this.#deps.log.error({ retryInSeconds: CRASHES.pause / 1000 }, text)
   }
 }
 

@@ -20,7 +20,7 @@ import type { ClusterOptions } from './cluster.ts'
 import { LauncherJobs } from './launcher-jobs.ts'
 import type { PrivatePortsOptions } from './private-ports/private-ports.ts'
 import type { SignIn } from './sign-in.ts'
-import type { TeamFolderParts } from './team-folders.ts'
+import type { TeamFolderDeps } from './team-folders.ts'
 import { listenOnUnixSocket, ownDirectory } from './unix-socket.ts'
 
 /** The name of the Launcher cluster that runs jobs on this machine. */
@@ -40,7 +40,7 @@ type LauncherServiceOptions = {
   readonly signIn?: Pick<SignIn, 'authenticate' | 'answerPrompt'> | undefined
   readonly accountProgram?: Pick<AccountProgram, 'create'> | undefined
   readonly accounts?: ServerAccounts | undefined
-  readonly teams?: TeamFolderParts | undefined
+  readonly teams?: TeamFolderDeps | undefined
   /** Identifies the Launcher in the jobs that it submits. */
   readonly instanceId?: string | undefined
   readonly privatePorts?: PrivatePortsOptions | undefined
@@ -124,7 +124,7 @@ function clustersOf(options: LauncherServiceOptions): readonly ClusterOptions[] 
 
 const WARN_EVERY_MS = 60_000
 
-interface GateParts {
+interface GateDeps {
   readonly key: LauncherKey
   readonly uids: readonly number[]
   readonly readPeer: ReadPeerCredentials
@@ -134,23 +134,23 @@ interface GateParts {
 
 /** Restricts access to the Launcher's API to certain accounts, verified by the kernel, and to clients with the key. */
 export class Gate {
-  readonly #parts: GateParts
+  readonly #deps: GateDeps
   readonly #uids: ReadonlySet<number>
   readonly #now: () => number
   #warnedAt = -Infinity
   #refused = 0
 
   /** `uids` are the allowed accounts; `now` returns ms. */
-  constructor(parts: GateParts) {
-    this.#parts = parts
-    this.#uids = new Set(parts.uids)
-    this.#now = parts.now ?? (() => performance.now())
+  constructor(deps: GateDeps) {
+    this.#deps = deps
+    this.#uids = new Set(deps.uids)
+    this.#now = deps.now ?? (() => performance.now())
   }
 
   /** Closes a new connection without a response if it comes from another account. */
   checkPeer(socket: Socket): void {
     try {
-      const peer = this.#parts.readPeer(socket)
+      const peer = this.#deps.readPeer(socket)
       if (this.#uids.has(peer.uid)) return
       this.#warn({ peer }, 'Refused a connection from another account')
     } catch (error) {
@@ -161,7 +161,7 @@ export class Gate {
 
   /** Returns true if the request has the key. Otherwise it responds with an error and closes the connection. */
   opens(request: IncomingMessage, response: ServerResponse): boolean {
-    if (this.#parts.key.opens(request.headers[KEY_HEADER])) return true
+    if (this.#deps.key.opens(request.headers[KEY_HEADER])) return true
     this.#warn({}, "Refused a request without the Launcher's key")
     response.writeHead(403, { Connection: 'close' }).end()
     return false
@@ -171,7 +171,7 @@ export class Gate {
   #warn(facts: object, text: string): void {
     this.#refused++
     if (this.#now() - this.#warnedAt < WARN_EVERY_MS) return
-    this.#parts.log.warn({ ...facts, refused: this.#refused }, text)
+    this.#deps.log.warn({ ...facts, refused: this.#refused }, text)
     this.#warnedAt = this.#now()
     this.#refused = 0
   }

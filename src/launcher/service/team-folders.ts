@@ -85,7 +85,7 @@ export interface TeamWork extends z.output<typeof teamOrder> {
 }
 
 /** The Launcher's own settings for team folders. A Launcher without root has no `keeper`. */
-export interface TeamFolderParts {
+export interface TeamFolderDeps {
   readonly program: readonly [string, ...string[]]
   readonly directory: string | undefined
   readonly keeper: TeamWork['keeper'] | undefined
@@ -94,14 +94,14 @@ export interface TeamFolderParts {
 
 /** Runs an order in a process of its own, because it changes its uid and may wait for a file server. Throws TEAM_FOLDER. */
 export function runTeamOrder(
-  parts: TeamFolderParts | undefined,
+  deps: TeamFolderDeps | undefined,
   order: z.output<typeof teamOrder>,
 ): LiveStream<unknown> {
-  if (parts?.directory === undefined || parts.keeper === undefined) {
+  if (deps?.directory === undefined || deps.keeper === undefined) {
     const message = 'Team folders need a Launcher that root has started with teams.directory.'
     throw new AtelierError('TEAM_FOLDER', message)
   }
-  const { program, ...settings } = parts
+  const { program, ...settings } = deps
   const [command, ...args] = program
   const env = { PATH: '/usr/bin:/bin' }
   // The regular checks would pile up while a file server is away. They change nothing, so they can be killed.

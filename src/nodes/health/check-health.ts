@@ -8,7 +8,7 @@ import type { KnownNodes } from '../known-nodes.ts'
 /** The field `startProblem` in the cluster information of the local plugin. */
 const startProblem = z.string().min(1).max(5000).nullable().catch(null)
 
-interface CheckHealthParts {
+interface CheckHealthDeps {
   readonly node: string
   /** The Launcher cluster that runs work on this server; undefined if none does. */
   readonly cluster: string | undefined
@@ -25,15 +25,15 @@ interface CheckHealthParts {
 export class CheckHealth implements Task {
   readonly name = 'check-health'
   readonly period = 2000
-  readonly #parts: CheckHealthParts
+  readonly #deps: CheckHealthDeps
 
-  constructor(parts: CheckHealthParts) {
-    this.#parts = parts
+  constructor(deps: CheckHealthDeps) {
+    this.#deps = deps
   }
 
   /** Keeps the last result if the Launcher does not answer. Throws DATABASE_UNAVAILABLE. */
   async activate(): Promise<void> {
-    const { node, cluster, launcher, store, nodes, log } = this.#parts
+    const { node, cluster, launcher, store, nodes, log } = this.#deps
     const info: Readonly<Record<string, unknown>> | null =
       cluster === undefined ? {} : await launcher.clusterInfo(cluster).catch(() => null)
     if (info === null) return

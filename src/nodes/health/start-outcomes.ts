@@ -9,7 +9,7 @@ import type { NodeStore } from '../cluster-node.ts'
 
 const NO_ROOM: readonly ErrorCode[] = ['NO_NODE', 'LIMIT_REACHED', 'GPUS_IN_USE']
 
-interface StartOutcomesParts {
+interface StartOutcomesDeps {
   readonly placement: Pick<Placement, 'place'>
   readonly store: Pick<SessionStore, 'retryStart'>
   readonly nodeStore: Pick<NodeStore, 'noteFailedRun' | 'clearFailedRuns'>
@@ -19,15 +19,15 @@ interface StartOutcomesParts {
 
 /** Gives a failed start a second try on another node. If that try succeeds, the first node was at fault. */
 export class StartOutcomes {
-  readonly #parts: StartOutcomesParts
+  readonly #deps: StartOutcomesDeps
 
-  constructor(parts: StartOutcomesParts) {
-    this.#parts = parts
+  constructor(deps: StartOutcomesDeps) {
+    this.#deps = deps
   }
 
   /** Moves a session whose start has failed. Returns false if it must fail instead. Throws DATABASE_UNAVAILABLE. */
   async retry(session: Session, failure: StartFailure): Promise<boolean> {
-    const { placement, store, sessionCache, log } = this.#parts
+    const { placement, store, sessionCache, log } = this.#deps
     const { id, user, node, epoch, version, isMovable } = session
     if (!isMovable) return false
     const wish = { user, seed: id, work: session, except: [node] }
@@ -50,7 +50,7 @@ export class StartOutcomes {
 
   /** Notes what a session that has become ready shows about its nodes. Throws DATABASE_UNAVAILABLE. */
   async succeeded({ id, user, node, failedStart }: Session): Promise<void> {
-    const { nodeStore, log } = this.#parts
+    const { nodeStore, log } = this.#deps
     await nodeStore.clearFailedRuns(node)
     if (failedStart === undefined) return
     const { epoch, ranUserCode } = failedStart

@@ -26,7 +26,7 @@ const PASSING: readonly ErrorCode[] = [
 /** For how many ms after the end of a drain or the start of a node other errors are retried, because the node may not accept sessions yet. */
 const SETTLE_MS = 60_000
 
-interface ResumeSessionsParts {
+interface ResumeSessionsDeps {
   readonly nodes: Pick<KnownNodes, 'get' | 'now'>
   readonly maintenance: Pick<Maintenance, 'hasNode' | 'canStart' | 'isAbsent'>
   readonly sessions: Pick<Sessions, 'restartSession'>
@@ -41,17 +41,17 @@ interface ResumeSessionsParts {
 export class ResumeSessions implements Task {
   readonly name = 'resume-sessions'
   readonly period = 1000
-  readonly #parts: ResumeSessionsParts
+  readonly #deps: ResumeSessionsDeps
   /** When the start of each session was last refused, by the monotonic clock. */
   readonly #refusedAt = new Map<string, number>()
 
-  constructor(parts: ResumeSessionsParts) {
-    this.#parts = parts
+  constructor(deps: ResumeSessionsDeps) {
+    this.#deps = deps
   }
 
   /** Starts the next few sessions. Throws DATABASE_UNAVAILABLE. */
   async activate(signal: AbortSignal): Promise<void> {
-    const { nodes, maintenance, sessionCache, gate } = this.#parts
+    const { nodes, maintenance, sessionCache, gate } = this.#deps
     for (const [id, at] of this.#refusedAt) {
       if (performance.now() - at > RETRY_MS) this.#refusedAt.delete(id)
     }
@@ -70,7 +70,7 @@ export class ResumeSessions implements Task {
   }
 
   async #resume({ id, user, version }: Session): Promise<void> {
-    const { accounts, sessions, log } = this.#parts
+    const { accounts, sessions, log } = this.#deps
     const { admitted, why } = await accounts.check(user)
     if (!admitted) throw new AtelierError('ACCOUNT_REFUSED', why)
     const { node } = await sessions.restartSession(user, id, (now) => now.version === version)
@@ -81,7 +81,7 @@ export class ResumeSessions implements Task {
     { id, version, node, stopCode, stopReason, reason: shown }: Session,
     error: AtelierError,
   ): Promise<void> {
-    const { nodes, maintenance, store, sessionCache, log } = this.#parts
+    const { nodes, maintenance, store, sessionCache, log } = this.#deps
     // The owner or another node was faster.
     if (error.code === 'PRECONDITION_FAILED' || error.code === 'SESSION_NOT_FOUND') return
     log.warn({ err: error, session: id }, 'cannot start a session again')

@@ -9,7 +9,7 @@ import type { KnownNodes } from '../known-nodes.ts'
 import { forMaintenance, hasPassed, stopsJob, stopsSession } from './deadlines.ts'
 import type { Maintenance } from './maintenance.ts'
 
-interface StopAtDeadlineParts {
+interface StopAtDeadlineDeps {
   readonly nodes: Pick<KnownNodes, 'all' | 'now' | 'readAll'>
   readonly maintenance: Pick<Maintenance, 'ofJob'>
   readonly store: Pick<SessionStore, 'update'>
@@ -26,15 +26,15 @@ interface StopAtDeadlineParts {
 export class StopAtDeadline implements Task {
   readonly name = 'stop-at-deadline'
   readonly period = 1000
-  readonly #parts: StopAtDeadlineParts
+  readonly #deps: StopAtDeadlineDeps
 
-  constructor(parts: StopAtDeadlineParts) {
-    this.#parts = parts
+  constructor(deps: StopAtDeadlineDeps) {
+    this.#deps = deps
   }
 
   /** Checks once. Throws DATABASE_UNAVAILABLE. */
   async activate(): Promise<void> {
-    const { nodes, store, jobs, sessionCache, unfinished, log } = this.#parts
+    const { nodes, store, jobs, sessionCache, unfinished, log } = this.#deps
     if (this.#due().length === 0) return
     // The deadline may have been changed or withdrawn.
     await nodes.readAll()
@@ -57,7 +57,7 @@ export class StopAtDeadline implements Task {
 
   /** Returns what must stop, for each node that has such work. */
   #due() {
-    const { nodes, maintenance, sessionCache, unfinished } = this.#parts
+    const { nodes, maintenance, sessionCache, unfinished } = this.#deps
     const now = nodes.now()
     return nodes.all().flatMap(({ name, deadline }) => {
       if (deadline === undefined || !hasPassed(deadline, now)) return []

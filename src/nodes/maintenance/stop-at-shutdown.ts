@@ -15,7 +15,7 @@ const LONGEST_MS = 20 * 60_000
 /** How long database or Launcher may be away, in ms. After that, atelier-sessions.service stops what is left. */
 const OUTAGE_MS = 30_000
 
-interface ShutdownParts {
+interface ShutdownDeps {
   readonly node: string
   readonly store: Pick<SessionStore, 'update'>
   readonly sessionCache: SessionCache
@@ -29,8 +29,8 @@ interface ShutdownParts {
  * Stops the sessions of this server as a deadline does, and waits for their end. If the node left first, they would be
  * Lost, and a start on another node would delete the workspace that R is still saving.
  */
-export async function stopAtShutdown(parts: ShutdownParts): Promise<void> {
-  const { node, store, sessionCache, needs, onWait, log } = parts
+export async function stopAtShutdown(deps: ShutdownDeps): Promise<void> {
+  const { node, store, sessionCache, needs, onWait, log } = deps
   const changes = stopToResume('because its server shuts down')
   const left = () =>
     sessionCache

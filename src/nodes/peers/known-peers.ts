@@ -33,7 +33,7 @@ const FRESH_MS = 6000
 /** How long to wait for a node that has shut down normally, in ms, because it may restart. */
 const RESTART_MS = 15_000
 
-interface KnownPeersParts {
+interface KnownPeersDeps {
   readonly membership: Pick<Membership, 'get'>
   readonly nodes: Pick<KnownNodes, 'get' | 'all' | 'age'>
   readonly sessions: Pick<SessionCacheSync, 'readOne'>
@@ -42,10 +42,10 @@ interface KnownPeersParts {
 
 /** Combines the state of other nodes from gossip and from the nodes table. */
 export class KnownPeers {
-  readonly #parts: KnownPeersParts
+  readonly #deps: KnownPeersDeps
 
-  constructor(parts: KnownPeersParts) {
-    this.#parts = parts
+  constructor(deps: KnownPeersDeps) {
+    this.#deps = deps
   }
 
   /**
@@ -53,7 +53,7 @@ export class KnownPeers {
    * requests go through another node. Without such a node, it counts as failed.
    */
   get(name: string): Peer | undefined {
-    const { links, nodes } = this.#parts
+    const { links, nodes } = this.#deps
     // The silence of others says nothing about them while the fault is this node's own.
     if (links.wasIsolated()) return this.#direct(name, 0)
     const peer = this.#direct(name, nodes.age())
@@ -64,7 +64,7 @@ export class KnownPeers {
   }
 
   #direct(name: string, age: number): Peer | undefined {
-    const { membership, nodes } = this.#parts
+    const { membership, nodes } = this.#deps
     const member = membership.get(name)
     if (member === undefined || member.state === 'failed') {
       return peerByLease(name, member, nodes.get(name), age)
@@ -74,7 +74,7 @@ export class KnownPeers {
 
   /** Returns all other nodes that this one can reach. `own` is the name of this node. */
   others(own: string): readonly Peer[] {
-    return this.#parts.nodes.all().flatMap(({ name }) => {
+    return this.#deps.nodes.all().flatMap(({ name }) => {
       const peer = name === own ? undefined : this.get(name)
       return peer?.failed === false && peer.via === undefined ? [peer] : []
     })
@@ -85,7 +85,7 @@ export class KnownPeers {
    * DATABASE_UNAVAILABLE.
    */
   async refresh(sessionId: string): Promise<void> {
-    await this.#parts.sessions.readOne(sessionId)
+    await this.#deps.sessions.readOne(sessionId)
   }
 }
 

@@ -22,13 +22,13 @@ export class PeerAssets {
   #keptBytes = 0
   readonly #searches = new Map<string, Promise<Buffer | undefined>>()
 
-  constructor(parts: {
+  constructor(deps: {
     /** Returns the other nodes to ask. */
     others: () => readonly AskedPeer[]
     client: Pick<PeerClient, 'bytes'>
   }) {
-    this.#others = parts.others
-    this.#client = parts.client
+    this.#others = deps.others
+    this.#client = deps.client
   }
 
   /** Returns the asset if it is cached. */

@@ -155,7 +155,7 @@ export async function resolvedByPeers(
   return answers.flat()
 }
 
-interface FallbackNodeParts {
+interface FallbackNodeDeps {
   readonly needs: Needs
   readonly membership: Pick<Membership, 'members' | 'local'>
   /** True if the other node reports that it is ready. */
@@ -167,14 +167,14 @@ interface FallbackNodeParts {
 
 /** Finds a fallback node for API requests while this node has lost its database or Launcher. */
 export class FallbackNode {
-  readonly #parts: FallbackNodeParts
+  readonly #deps: FallbackNodeDeps
   #name: string | undefined
   #finding: Promise<void> | undefined
   /** Counts the calls of `release`. A check that began before the last one is out of date. */
   #releases = 0
 
-  constructor(parts: FallbackNodeParts) {
-    this.#parts = parts
+  constructor(deps: FallbackNodeDeps) {
+    this.#deps = deps
   }
 
   /**
@@ -199,7 +199,7 @@ export class FallbackNode {
 
   async #find(): Promise<void> {
     const releases = this.#releases
-    const usable = Object.entries(await readiness(this.#parts.needs))
+    const usable = Object.entries(await readiness(this.#deps.needs))
     const missing = usable.filter(([, isUsable]) => !isUsable).map(([name]) => name)
     const isReady = missing.length === 0 && (this.#name === undefined || (await this.#catchUp()))
     const node = isReady ? undefined : await this.#findReady()
@@ -209,23 +209,23 @@ export class FallbackNode {
   #use(node: string | undefined, missing: readonly string[]): void {
     if (node === this.#name) return
     this.#name = node
-    if (node === undefined) this.#parts.log.info('this node handles API requests again')
-    else this.#parts.log.warn({ missing, node }, 'forwarding API requests to a fallback node')
+    if (node === undefined) this.#deps.log.info('this node handles API requests again')
+    else this.#deps.log.warn({ missing, node }, 'forwarding API requests to a fallback node')
   }
 
   async #catchUp(): Promise<boolean> {
-    return this.#parts.catchUp().then(
+    return this.#deps.catchUp().then(
       () => true,
       () => false,
     )
   }
 
   async #findReady(): Promise<string | undefined> {
-    const own = this.#parts.membership.local.name
-    const others = this.#parts.membership
+    const own = this.#deps.membership.local.name
+    const others = this.#deps.membership
       .members()
       .filter(({ name, state }) => name !== own && state === 'alive')
-    const ready = await Promise.all(others.map((member) => this.#parts.isReady(member)))
+    const ready = await Promise.all(others.map((member) => this.#deps.isReady(member)))
     const names = others.filter((_, at) => ready[at]).map(({ name }) => name)
     // Keep the current fallback node if possible.
     return names.find((name) => name === this.#name) ?? names[0]

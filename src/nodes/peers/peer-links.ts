@@ -26,12 +26,12 @@ export type Relay = Pick<Member, 'name' | 'url'>
 export class PeerLinks extends EventEmitter<{ cut: [node: string] }> implements Task {
   readonly name = 'check-links'
   readonly period = 1000
-  readonly #parts
+  readonly #deps
   readonly #connects: (url: string) => Promise<boolean>
   readonly #cutSince = new Map<string, Date>()
   #isolatedAt = -Infinity
 
-  constructor(parts: {
+  constructor(deps: {
     membership: Pick<Membership, 'members' | 'local' | 'updateMeta'>
     lease: Pick<NodeLease, 'age'>
     log: Log
@@ -39,8 +39,8 @@ export class PeerLinks extends EventEmitter<{ cut: [node: string] }> implements 
     connects?: (url: string) => Promise<boolean>
   }) {
     super()
-    this.#parts = parts
-    this.#connects = parts.connects ?? connects
+    this.#deps = deps
+    this.#connects = deps.connects ?? connects
   }
 
   /** Returns since when this node cannot connect to a node; undefined if it can. */
@@ -55,7 +55,7 @@ export class PeerLinks extends EventEmitter<{ cut: [node: string] }> implements 
 
   /** The names of the running nodes to which this node cannot connect. */
   get unreachable(): readonly string[] {
-    return this.#parts.membership
+    return this.#deps.membership
       .members()
       .filter(({ name, state }) => state !== 'failed' && this.#cutSince.has(name))
       .map(({ name }) => name)
@@ -63,8 +63,8 @@ export class PeerLinks extends EventEmitter<{ cut: [node: string] }> implements 
 
   /** Returns a node that can forward requests to `name`, which this node cannot reach. */
   relayTo(name: string): Relay | undefined {
-    const { local } = this.#parts.membership
-    return this.#parts.membership
+    const { local } = this.#deps.membership
+    return this.#deps.membership
       .members()
       .find(
         (member) =>
@@ -78,14 +78,14 @@ export class PeerLinks extends EventEmitter<{ cut: [node: string] }> implements 
 
   /** Checks all members, also failed ones, whose connections must be closed. */
   async activate(): Promise<void> {
-    const others = this.#parts.membership
+    const others = this.#deps.membership
       .members()
-      .filter(({ name }) => name !== this.#parts.membership.local.name)
+      .filter(({ name }) => name !== this.#deps.membership.local.name)
     const names = new Set(others.map(({ name }) => name))
     for (const name of this.#cutSince.keys()) if (!names.has(name)) this.#cutSince.delete(name)
     await Promise.all(others.map((member) => this.#check(member)))
     const isAlone = others.length > 0 && others.every(({ name }) => this.#cutSince.has(name))
-    if (isAlone && this.#parts.lease.age() > MISSED_RENEWAL_MS) this.#isolatedAt = performance.now()
+    if (isAlone && this.#deps.lease.age() > MISSED_RENEWAL_MS) this.#isolatedAt = performance.now()
     this.#publish()
   }
 
@@ -95,10 +95,10 @@ export class PeerLinks extends EventEmitter<{ cut: [node: string] }> implements 
     const wasCut = this.#cutSince.has(name)
     if (isIntact && wasCut) {
       this.#cutSince.delete(name)
-      this.#parts.log.info({ node: name }, 'connections to a node are possible again')
+      this.#deps.log.info({ node: name }, 'connections to a node are possible again')
     } else if (!isIntact && !wasCut) {
       this.#cutSince.set(name, new Date())
-      this.#parts.log.warn({ node: name, url }, 'cannot connect to a node')
+      this.#deps.log.warn({ node: name, url }, 'cannot connect to a node')
       this.emit('cut', name)
     }
   }
@@ -107,7 +107,7 @@ export class PeerLinks extends EventEmitter<{ cut: [node: string] }> implements 
   #publish(): void {
     for (let names = this.unreachable; ; names = names.slice(0, -1)) {
       try {
-        this.#parts.membership.updateMeta({ unreachable: names.length === 0 ? undefined : names })
+        this.#deps.membership.updateMeta({ unreachable: names.length === 0 ? undefined : names })
         return
       } catch (error) {
         if (!(error instanceof MetaTooLargeError) || names.length === 0) throw error

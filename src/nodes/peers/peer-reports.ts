@@ -5,24 +5,24 @@ import type { PeerClient } from './peer-client.ts'
 
 /** Follows the session reports of all other members. */
 export class PeerReports {
-  readonly #parts
+  readonly #deps
   readonly #followed = new Map<string, { readonly url: string; readonly end: AbortController }>()
   readonly #following = new Set<Promise<void>>()
   #stopped = false
 
-  constructor(parts: {
+  constructor(deps: {
     membership: Membership
     client: Pick<PeerClient, 'lines'>
     reports: SessionReports
   }) {
-    this.#parts = parts
+    this.#deps = deps
   }
 
   /** Starts following all current and future members. */
   start(): void {
     const update = () => this.#update()
     for (const event of ['join', 'update', 'restart', 'leave', 'fail'] as const) {
-      this.#parts.membership.on(event, update)
+      this.#deps.membership.on(event, update)
     }
     update()
   }
@@ -35,8 +35,8 @@ export class PeerReports {
 
   #update(): void {
     if (this.#stopped) return
-    const local = this.#parts.membership.local.name
-    const here = this.#parts.membership
+    const local = this.#deps.membership.local.name
+    const here = this.#deps.membership
       .members()
       .filter(({ name, state }) => name !== local && state !== 'failed')
     const urls = new Map(here.map(({ name, url }) => [name, url]))
@@ -52,10 +52,10 @@ export class PeerReports {
     const end = new AbortController()
     this.#followed.set(name, { url, end })
     const following = follow(
-      (signal) => this.#parts.client.lines({ name, url }, '/peer/v1/reports', signal),
+      (signal) => this.#deps.client.lines({ name, url }, '/peer/v1/reports', signal),
       (report) => {
         const { data } = sessionReport.safeParse(report)
-        if (data !== undefined) this.#parts.reports.take(name, data)
+        if (data !== undefined) this.#deps.reports.take(name, data)
       },
       end.signal,
     ).finally(() => this.#following.delete(following))

@@ -60,7 +60,7 @@ export class SealedHops {
   /** The property in which a request keeps its result. With a WeakMap, V8 would keep each request until a full collection. */
   readonly #opened = Symbol('hop')
 
-  constructor(parts: {
+  constructor(deps: {
     /** The cluster's key for forwarded requests. */
     key: Buffer
     /** The name of this node. */
@@ -68,9 +68,9 @@ export class SealedHops {
     /** Returns the current time in ms since 1970. */
     now?: () => number
   }) {
-    this.#key = parts.key
-    this.#node = parts.node
-    this.#now = parts.now ?? Date.now
+    this.#key = deps.key
+    this.#node = deps.node
+    this.#now = deps.now ?? Date.now
   }
 
   /** Returns the header value for a forwarded request. Use it once and immediately. */

@@ -7,7 +7,7 @@ import type { SessionCache } from '../../sessions/session-cache.ts'
 import type { SessionStore } from '../../sessions/session-store.ts'
 import type { NodeRow, NodeStore } from '../cluster-node.ts'
 
-interface DeadServersParts {
+interface DeadServersDeps {
   readonly nodeStore: Pick<NodeStore, 'markDead'>
   readonly sessionStore: Pick<SessionStore, 'lose' | 'all' | 'update'>
   readonly jobStore: Pick<JobStore, 'lose' | 'unfinished' | 'update'>
@@ -18,15 +18,15 @@ interface DeadServersParts {
 
 /** Ends the work of servers that are certainly off. `ResumeSessions` then starts their sessions again. */
 export class DeadServers {
-  readonly #parts: DeadServersParts
+  readonly #deps: DeadServersDeps
 
-  constructor(parts: DeadServersParts) {
-    this.#parts = parts
+  constructor(deps: DeadServersDeps) {
+    this.#deps = deps
   }
 
   /** Returns the node; undefined if it has a valid lease or does not exist. Can be repeated after DATABASE_UNAVAILABLE. */
   async declare(name: string): Promise<NodeRow | undefined> {
-    const row = await this.#parts.nodeStore.markDead(name)
+    const row = await this.#deps.nodeStore.markDead(name)
     if (row === undefined) return undefined
     await this.#endJobs(row)
     await this.#endSessions(row)
@@ -34,7 +34,7 @@ export class DeadServers {
   }
 
   async #endSessions({ name, renewedAt }: NodeRow): Promise<void> {
-    const { sessionStore, sessionCache } = this.#parts
+    const { sessionStore, sessionCache } = this.#deps
     sessionCache.apply(await sessionStore.lose(name))
     for (const session of await sessionStore.all()) {
       const { id, version, node, state } = session
@@ -45,7 +45,7 @@ export class DeadServers {
   }
 
   async #endJobs({ name }: NodeRow): Promise<void> {
-    const { jobStore, unfinished, externalClusters } = this.#parts
+    const { jobStore, unfinished, externalClusters } = this.#deps
     unfinished.apply(await jobStore.lose(name, externalClusters.shared))
     const reason = deadServerSentence(name)
     for (const { id, version, state, stateAt, cluster } of await jobStore.unfinished(name)) {

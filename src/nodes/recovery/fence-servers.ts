@@ -19,7 +19,7 @@ const RETRY_MS = 120_000
 
 const STILL_ANSWERS = 'The server still answers on the network, so its sessions may be running.'
 
-interface FenceServersParts {
+interface FenceServersDeps {
   readonly config: {
     readonly cluster: Pick<Config['cluster'], 'fence_program' | 'fence_after_seconds'>
   }
@@ -38,15 +38,15 @@ interface FenceServersParts {
 export class FenceServers implements Task {
   readonly name = 'fence-servers'
   readonly period = 2000
-  readonly #parts: FenceServersParts
+  readonly #deps: FenceServersDeps
 
-  constructor(parts: FenceServersParts) {
-    this.#parts = parts
+  constructor(deps: FenceServersDeps) {
+    this.#deps = deps
   }
 
   /** Throws DATABASE_UNAVAILABLE. */
   async activate(signal: AbortSignal): Promise<void> {
-    const { config, sessionCache, store, log } = this.#parts
+    const { config, sessionCache, store, log } = this.#deps
     const { fence_program: program } = config.cluster
     if (program === undefined) return
     const lost = sessionCache.all().filter(({ state }) => state === 'Lost')
@@ -63,9 +63,9 @@ export class FenceServers implements Task {
 
   /** Decides from the current rows; undefined if there is nothing to do. */
   async #due(name: string): Promise<{ node: NodeRow; step: FenceStep } | undefined> {
-    const { config, membership, lease } = this.#parts
-    await this.#parts.nodes.readAll()
-    const nodes = this.#parts.nodes
+    const { config, membership, lease } = this.#deps
+    await this.#deps.nodes.readAll()
+    const nodes = this.#deps.nodes
       .all()
       .map((row) => ({ ...row, state: nodeState(row, membership.get(row.name)) }))
     const node = nodes.find((each) => each.name === name)
@@ -81,7 +81,7 @@ export class FenceServers implements Task {
     program: string,
     signal: AbortSignal,
   ): Promise<string | undefined> {
-    const { serverAnswers, deadServers, audit, log } = this.#parts
+    const { serverAnswers, deadServers, audit, log } = this.#deps
     // A node that has restarted without its database sends no gossip.
     if (await serverAnswers(url)) return STILL_ANSWERS
     // That question takes seconds, in which the node may have returned.

@@ -33,7 +33,7 @@ const FIND_PAUSE_MS = 200
 /** Most agents listen within this time after the start of their job, in ms. Until then, searches are frequent and cheap. */
 const LISTENS_WITHIN_MS = 1500
 
-interface ExternalSessionJobsParts {
+interface ExternalSessionJobsDeps {
   /** The name of the external cluster. */
   readonly cluster: string
   /** The cluster's own range of ports for agents. */
@@ -54,26 +54,26 @@ interface ExternalSessionJobsParts {
  * the IDE. Another node may manage the session by now, so the row is read before a job is ended.
  */
 export class ExternalSessionJobs {
-  readonly #parts: ExternalSessionJobsParts
+  readonly #deps: ExternalSessionJobsDeps
   /** When the end of a session's job was first seen, by session and epoch, in running time. */
   readonly #ends = new Map<string, number>()
   /** The jobs that the Launcher is asked for by their ids, and those that it does not have. */
   readonly #lookups = new Map<string, 'asking' | 'absent'>()
 
-  constructor(parts: ExternalSessionJobsParts) {
-    this.#parts = parts
+  constructor(deps: ExternalSessionJobsDeps) {
+    this.#deps = deps
   }
 
   /** Lists the jobs of all sessions in the cluster. Throws LAUNCHER_UNAVAILABLE. */
   async list(): Promise<readonly SessionJob[]> {
-    const { cluster, launcher, jobs } = this.#parts
+    const { cluster, launcher, jobs } = this.#deps
     const { jobs: found } = await launcher.find({ cluster, tags: [jobs.tag] })
     return sessionJobs(found)
   }
 
   /** Submits the session's job with its agent, only once per epoch even if called repeatedly. */
   async submit(session: Session): Promise<Job> {
-    const { jobs, launcher, keyOf, addresses, agentPorts } = this.#parts
+    const { jobs, launcher, keyOf, addresses, agentPorts } = this.#deps
     const { spec, key } = await jobs.submission(session, PROGRAM)
     const [address = '', ...others] = addresses()
     const environment = {
@@ -93,10 +93,10 @@ export class ExternalSessionJobs {
 
   /** Returns where the session's agent listens; undefined if it does not respond yet. */
   async location(job: Job, session: Session): Promise<Location | undefined> {
-    const { launcher, agents } = this.#parts
+    const { launcher, agents } = this.#deps
     const network = await launcher.network(job.id)
     const isYoung = Date.now() - Date.parse(job.lastUpdateTime) < LISTENS_WITHIN_MS
-    const found = await agents.find(session, network, FIND_MS, isYoung, this.#parts.agentPorts)
+    const found = await agents.find(session, network, FIND_MS, isYoung, this.#deps.agentPorts)
     if (typeof found === 'object') return found
     if (!isYoung) await delay(FIND_PAUSE_MS)
     return undefined
@@ -123,29 +123,29 @@ export class ExternalSessionJobs {
   /** Ends the job, whether it waits or runs, unless the session has changed since its row was read. */
   async end(job: Job, ending: Ending, session?: Session): Promise<void> {
     if (session !== undefined) {
-      const [row] = await this.#parts.store.some([session.id])
+      const [row] = await this.#deps.store.some([session.id])
       if (row?.version !== session.version) throw new AtelierError('VERSION_CONFLICT')
     }
-    await endJob(this.#parts.launcher, job, ending)
+    await endJob(this.#deps.launcher, job, ending)
   }
 
-  copyOf: SessionJobs['copyOf'] = (...asked) => this.#parts.jobs.copyOf(...asked)
+  copyOf: SessionJobs['copyOf'] = (...asked) => this.#deps.jobs.copyOf(...asked)
 
-  isReady: SessionJobs['isReady'] = (...asked) => this.#parts.jobs.isReady(...asked)
+  isReady: SessionJobs['isReady'] = (...asked) => this.#deps.jobs.isReady(...asked)
 
-  isExposed: SessionJobs['isExposed'] = (...asked) => this.#parts.jobs.isExposed(...asked)
+  isExposed: SessionJobs['isExposed'] = (...asked) => this.#deps.jobs.isExposed(...asked)
 
-  savedBytes: SessionJobs['savedBytes'] = (...asked) => this.#parts.jobs.savedBytes(...asked)
+  savedBytes: SessionJobs['savedBytes'] = (...asked) => this.#deps.jobs.savedBytes(...asked)
 
-  programs: SessionJobs['programs'] = (...asked) => this.#parts.jobs.programs(...asked)
+  programs: SessionJobs['programs'] = (...asked) => this.#deps.jobs.programs(...asked)
 
-  lastLines: SessionJobs['lastLines'] = (...asked) => this.#parts.jobs.lastLines(...asked)
+  lastLines: SessionJobs['lastLines'] = (...asked) => this.#deps.jobs.lastLines(...asked)
 
   /** Asks for the job of a session by its id. A Launcher lists the job of another node only after that. */
   async #lookUp(session: Session): Promise<void> {
     if (session.jobId === null || this.#lookups.has(session.id)) return
     this.#lookups.set(session.id, 'asking')
-    const isAbsent = await this.#parts.launcher.get(session.jobId).then(
+    const isAbsent = await this.#deps.launcher.get(session.jobId).then(
       (job) => job === undefined || jobFinder(sessionJobs([job]))(session) === undefined,
       () => false,
     )
@@ -155,7 +155,7 @@ export class ExternalSessionJobs {
 
   /** Returns the agent's answer. After the end of the job, only an answer to a later question counts. */
   #answerOf(session: Session, job: Job | undefined, now: number): AgentAnswer | undefined {
-    const { heartbeats } = this.#parts
+    const { heartbeats } = this.#deps
     const beat = heartbeats.of(session)
     const answer = beat && { answer: beat.answer, forMs: now - beat.since }
     const key = `${session.id}.${session.epoch}`
@@ -164,7 +164,7 @@ export class ExternalSessionJobs {
       beat?.answer === 'refused' || (beat?.answer === 'silent' && session.reasonCode === null)
     if (isOpen(session) && !hasEnded && isUnexplained) {
       // A plugin that rarely asks its cluster does so soon for a single job, and then knows whether it has ended or is suspended.
-      this.#parts.launcher.get(job.id).catch(() => undefined)
+      this.#deps.launcher.get(job.id).catch(() => undefined)
     }
     if (!isOpen(session) || !hasEnded) {
       this.#ends.delete(key)

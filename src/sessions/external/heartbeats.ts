@@ -19,7 +19,7 @@ export interface Heartbeat {
   readonly since: number
 }
 
-interface HeartbeatsParts {
+interface HeartbeatsDeps {
   readonly node: string
   readonly sessionCache: Pick<SessionCache, 'all'>
   readonly agents: Pick<SessionAgents, 'usage'>
@@ -36,17 +36,17 @@ interface HeartbeatsParts {
 export class Heartbeats implements Task {
   readonly name = 'ask-agents'
   readonly period = 5000
-  readonly #parts: HeartbeatsParts
+  readonly #deps: HeartbeatsDeps
   readonly #beats = new Map<string, Heartbeat>()
   readonly #asking = new Map<string, Promise<void>>()
 
-  constructor(parts: HeartbeatsParts) {
-    this.#parts = parts
+  constructor(deps: HeartbeatsDeps) {
+    this.#deps = deps
   }
 
   /** Asks every agent once. One that does not respond delays no other. */
   async activate(signal: AbortSignal): Promise<void> {
-    const { node, sessionCache } = this.#parts
+    const { node, sessionCache } = this.#deps
     const sessions = sessionCache.all().filter((each) => each.node === node && isOpen(each))
     const known = new Set(sessions.map(runKey))
     for (const key of this.#beats.keys()) if (!known.has(key)) this.#beats.delete(key)
@@ -66,7 +66,7 @@ export class Heartbeats implements Task {
   /** Asks the agent of a session now, and reports the answer as news. */
   async askNow(session: Session): Promise<void> {
     await this.#ask(session)
-    this.#parts.news(session)
+    this.#deps.news(session)
   }
 
   #ask(session: Session): Promise<void> {
@@ -79,7 +79,7 @@ export class Heartbeats implements Task {
   }
 
   async #hear(session: Session, key: string): Promise<void> {
-    const { agents, usage, news } = this.#parts
+    const { agents, usage, news } = this.#deps
     const at = runningTime()
     const answer = await agents.usage(session).then(
       (measured) => {

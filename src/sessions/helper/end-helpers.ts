@@ -6,7 +6,7 @@ import { LONGEST_START_MS, phaseOf } from './next-helper-step.ts'
 /** How long a helper must be without requests before it gives way to a session, in ms. */
 const UNUSED_MS = 10_000
 
-interface EndHelpersParts {
+interface EndHelpersDeps {
   readonly cluster: string
   /** The tag of all helpers of this cluster of nodes. */
   readonly tag: string
@@ -21,14 +21,14 @@ interface EndHelpersParts {
 export class EndHelpers implements Task {
   readonly name = 'end-helpers'
   readonly period = 5000
-  readonly #parts: EndHelpersParts
+  readonly #deps: EndHelpersDeps
 
-  constructor(parts: EndHelpersParts) {
-    this.#parts = parts
+  constructor(deps: EndHelpersDeps) {
+    this.#deps = deps
   }
 
   async activate(): Promise<void> {
-    const { cluster, tag, launcher, fileServers } = this.#parts
+    const { cluster, tag, launcher, fileServers } = this.#deps
     const { jobs } = await launcher.find({ cluster, tags: [AGENT_TAG], statuses: ['Pending'] })
     const forgotten = jobs.filter(
       ({ tags, submissionTime }) =>

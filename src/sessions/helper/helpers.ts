@@ -28,7 +28,7 @@ const LOOK_AGAIN_MS = 200
 const CONNECT_MS = 2000
 const TAIL_BYTES = 300
 
-interface HelpersParts {
+interface HelpersDeps {
   /** The external cluster in which helpers run. */
   readonly cluster: string
   /** The cluster's own range of ports for agents. */
@@ -65,15 +65,15 @@ interface Owner {
  * node uses it.
  */
 export class Helpers {
-  readonly #parts: HelpersParts
+  readonly #deps: HelpersDeps
   readonly #agents: SessionAgents
   readonly #stopping = new AbortController()
   readonly #starts = new Map<string, { start: Start; place: Promise<IdePlace> }>()
   readonly #failures = new Map<string, { end: 'drop' | 'fail'; at: number; status: string }>()
 
-  constructor(parts: HelpersParts) {
-    this.#parts = parts
-    this.#agents = new SessionAgents(parts)
+  constructor(deps: HelpersDeps) {
+    this.#deps = deps
+    this.#agents = new SessionAgents(deps)
   }
 
   /** Returns where the user's helper listens. Throws HelperUnavailable, also while the start continues. */
@@ -110,7 +110,7 @@ export class Helpers {
   }
 
   async #run(start: Start): Promise<IdePlace> {
-    const { cluster, tag, launcher, uidOf } = this.#parts
+    const { cluster, tag, launcher, uidOf } = this.#deps
     const { user } = start
     const uid = await uidOf(user)
     const owner = { start, id: `helper.${user}.${uid}`, tags: [tag, `uid:${uid}`] }
@@ -144,10 +144,10 @@ export class Helpers {
   }
 
   async #submit({ start, id, tags }: Owner, last: number | undefined): Promise<HelperJob> {
-    const { cluster, launcher, keyOf, agentPorts } = this.#parts
+    const { cluster, launcher, keyOf, agentPorts } = this.#deps
     const number = nextNumber(last, Date.now())
     const key = keyOf({ id, epoch: number })
-    const hasTimeLimit = await this.#parts.needsTimeLimit()
+    const hasTimeLimit = await this.#deps.needsTimeLimit()
     const spec = helperSpec({
       user: start.user,
       cluster,
@@ -167,7 +167,7 @@ export class Helpers {
 
   /** Waits until a helper answers. Returns undefined if it must be replaced. */
   async #follow(owner: Owner, helper: HelperJob, wasRunning: boolean) {
-    const { launcher } = this.#parts
+    const { launcher } = this.#deps
     const { start } = owner
     let { job } = helper
     start.seen = { phase: phaseOf(job), since: runningTime(), status: statusOf(job) }
@@ -200,7 +200,7 @@ export class Helpers {
 
   /** Returns where a running helper listens; undefined if its file server does not answer yet. */
   async #connect({ id }: Owner, { job, number: epoch }: HelperJob): Promise<IdePlace | undefined> {
-    const { launcher, keyOf, agentPorts } = this.#parts
+    const { launcher, keyOf, agentPorts } = this.#deps
     try {
       const network = await launcher.network(job.id)
       const found = await this.#agents.find({ id, epoch }, network, CONNECT_MS, false, agentPorts)
@@ -220,19 +220,19 @@ export class Helpers {
       return 'The job ran, but the nodes of Atelier cannot connect to it.'
     }
     if (job.exitCode === null) return ''
-    const output = await this.#parts.launcher.tail(job.id, TAIL_BYTES).catch(() => '')
+    const output = await this.#deps.launcher.tail(job.id, TAIL_BYTES).catch(() => '')
     const lines = output.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim()
     return [job.statusMessage || `It ended with exit code ${job.exitCode}.`, lines].join(' ').trim()
   }
 
   #failed({ user }: Start, end: 'drop' | 'fail', status: string): HelperUnavailable {
     this.#failures.set(user, { end, at: runningTime(), status })
-    this.#parts.log.warn({ user, status }, 'the helper of a user could not start')
+    this.#deps.log.warn({ user, status }, 'the helper of a user could not start')
     return this.#unavailable(status)
   }
 
   #unavailable(status: string, isPending = false): HelperUnavailable {
-    return new HelperUnavailable({ cluster: this.#parts.cluster, isPending, status })
+    return new HelperUnavailable({ cluster: this.#deps.cluster, isPending, status })
   }
 }
 

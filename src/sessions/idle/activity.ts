@@ -97,35 +97,35 @@ export class Activity {
  */
 export class WriteActivity implements Task {
   readonly name = 'write-activity'
-  readonly #parts
+  readonly #deps
 
-  constructor(parts: {
+  constructor(deps: {
     activity: Activity
     /** The times after which a session changes its state, in ms. */
     watch: { readonly times: readonly number[] }
     store: Pick<SessionStore, 'touch'>
   }) {
-    this.#parts = parts
+    this.#deps = deps
   }
 
   /**
    * Short enough that the node that manages a session on an external cluster learns of its use at other nodes before the session counts as idle.
    */
   get period(): number {
-    return Math.min(30_000, ...this.#parts.watch.times.map((time) => time / 4))
+    return Math.min(30_000, ...this.#deps.watch.times.map((time) => time / 4))
   }
 
   /** Writes new times. While the database is unavailable, they are kept for the next run. */
   async activate(): Promise<void> {
-    await this.#write(this.#parts.activity.uses, 'used')
-    await this.#write(this.#parts.activity.computing, 'busy')
+    await this.#write(this.#deps.activity.uses, 'used')
+    await this.#write(this.#deps.activity.computing, 'busy')
   }
 
   async #write(times: LatestTimes, what: 'used' | 'busy'): Promise<void> {
     const taken = times.take()
     if (taken.size === 0) return
     try {
-      await this.#parts.store.touch(taken, what)
+      await this.#deps.store.touch(taken, what)
     } catch (error) {
       times.untaken(taken)
       throw error

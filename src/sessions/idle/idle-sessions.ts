@@ -27,10 +27,10 @@ const WINDOW_MS = 60_000
  * terminals and its IDE.
  */
 export class BusySigns {
-  readonly #parts
+  readonly #deps
 
-  constructor(parts: { usage: Pick<Usage, 'load'>; jobs: Pick<SessionJobs, 'isBusy'> }) {
-    this.#parts = parts
+  constructor(deps: { usage: Pick<Usage, 'load'>; jobs: Pick<SessionJobs, 'isBusy'> }) {
+    this.#deps = deps
   }
 
   /**
@@ -42,19 +42,19 @@ export class BusySigns {
     window: number,
     signal: AbortSignal,
   ): Promise<boolean | undefined> {
-    const load = this.#parts.usage.load(session, Math.min(window, WINDOW_MS))
+    const load = this.#deps.usage.load(session, Math.min(window, WINDOW_MS))
     if (load !== undefined) {
       if (load.cpuPercent >= COMPUTING_PERCENT || (load.terminalPrograms ?? 0) > 0) return true
       if ((load.gpuPercent ?? 0) >= GPU_PERCENT) return true
     }
     if (session.location === null) return undefined
-    const own = await this.#parts.jobs.isBusy(session, session.location, signal)
+    const own = await this.#deps.jobs.isBusy(session, session.location, signal)
     if (own === true) return true
     return load === undefined || load.gpuPercent === null ? undefined : own
   }
 }
 
-interface MarkIdleParts {
+interface MarkIdleDeps {
   readonly node: string
   readonly sessionCache: SessionCache
   readonly activity: Activity
@@ -70,15 +70,15 @@ interface MarkIdleParts {
  */
 export class MarkIdle implements Task {
   readonly name = 'mark-idle'
-  readonly #parts: MarkIdleParts
+  readonly #deps: MarkIdleDeps
 
-  constructor(parts: MarkIdleParts) {
-    this.#parts = parts
+  constructor(deps: MarkIdleDeps) {
+    this.#deps = deps
   }
 
   /** Short enough that a session is marked at most half its idle time late. */
   get period(): number {
-    return Math.min(15_000, ...this.#parts.watch.times.map((time) => time / 2))
+    return Math.min(15_000, ...this.#deps.watch.times.map((time) => time / 2))
   }
 
   /**
@@ -87,20 +87,20 @@ export class MarkIdle implements Task {
    */
   async activate(signal: AbortSignal): Promise<void> {
     try {
-      await this.#parts.canSee()
+      await this.#deps.canSee()
     } catch {
-      this.#parts.watch.blind()
+      this.#deps.watch.blind()
       return
     }
-    this.#parts.watch.look(this.period)
-    const sessions = this.#parts.sessionCache.all().filter(({ node }) => node === this.#parts.node)
+    this.#deps.watch.look(this.period)
+    const sessions = this.#deps.sessionCache.all().filter(({ node }) => node === this.#deps.node)
     await this.#learnUses(sessions.filter(({ cluster }) => cluster !== null))
     // The checks overlap, because an IDE that hangs must not delay the others. They begin one by one, because a
     // thousand at once would stall the traffic of all sessions, and then miss their own time limits.
     const checks: Promise<void>[] = []
     for (const { id } of sessions) {
-      const session = this.#parts.sessionCache.get(id)
-      if (session?.node !== this.#parts.node) continue
+      const session = this.#deps.sessionCache.get(id)
+      if (session?.node !== this.#deps.node) continue
       const check = this.#mark(session, signal)
       checks.push(check)
       // Also keeps an early failure from counting as unhandled.
@@ -112,28 +112,28 @@ export class MarkIdle implements Task {
   /** Reads when sessions were last used, because every node serves those on external clusters. */
   async #learnUses(sessions: readonly Session[]): Promise<void> {
     if (sessions.length === 0) return
-    const rows = await this.#parts.store.some(sessions.map(({ id }) => id))
-    for (const { id, lastUsedAt } of rows) this.#parts.activity.uses.learn(id, lastUsedAt)
+    const rows = await this.#deps.store.some(sessions.map(({ id }) => id))
+    for (const { id, lastUsedAt } of rows) this.#deps.activity.uses.learn(id, lastUsedAt)
   }
 
   async #mark(session: Session, signal: AbortSignal): Promise<void> {
     if (session.state !== 'Active' && session.state !== 'Idle') return
-    this.#parts.watch.saw(session.id, await this.#isBusy(session, signal))
+    this.#deps.watch.saw(session.id, await this.#isBusy(session, signal))
     if (signal.aborted) return
-    const { state } = this.#parts.watch.outlook(session)
+    const { state } = this.#deps.watch.outlook(session)
     if (state === session.state) return
-    const changed = await this.#parts.store.update(session.id, session.version, { state })
-    if (changed !== undefined) this.#parts.sessionCache.apply([changed])
+    const changed = await this.#deps.store.update(session.id, session.version, { state })
+    if (changed !== undefined) this.#deps.sessionCache.apply([changed])
   }
 
   // Skip the check for sessions in use, because the result would make no difference.
   async #isBusy(session: Session, signal: AbortSignal): Promise<boolean | undefined> {
-    const unused = Date.now() - this.#parts.activity.lastUsed(session).getTime()
+    const unused = Date.now() - this.#deps.activity.lastUsed(session).getTime()
     // The shorter of the two times after which an unused session changes its state.
-    const { idleAfter, stopIdleAfter } = this.#parts.watch.limitsOf(session.user)
+    const { idleAfter, stopIdleAfter } = this.#deps.watch.limitsOf(session.user)
     const patience = stopIdleAfter === 0 ? idleAfter : Math.min(idleAfter, stopIdleAfter)
     if (unused < patience / 2) return false
-    return this.#parts.signs.isBusy(session, patience, signal)
+    return this.#deps.signs.isBusy(session, patience, signal)
   }
 }
 
@@ -172,7 +172,7 @@ function stoppingSentence(cause: StopCause, limits: IdleLimits): string {
     : `Stopping because it reached the maximum age of ${formatDuration(limits.maximumAge)}.`
 }
 
-interface StopIdleParts extends Omit<MarkIdleParts, 'activity'> {
+interface StopIdleDeps extends Omit<MarkIdleDeps, 'activity'> {
   readonly log: Log
 }
 
@@ -181,15 +181,15 @@ interface StopIdleParts extends Omit<MarkIdleParts, 'activity'> {
  */
 export class StopIdle implements Task {
   readonly name = 'stop-idle'
-  readonly #parts: StopIdleParts
+  readonly #deps: StopIdleDeps
 
-  constructor(parts: StopIdleParts) {
-    this.#parts = parts
+  constructor(deps: StopIdleDeps) {
+    this.#deps = deps
   }
 
   /** Short enough that a session is stopped at most a tenth of its idle time late. */
   get period(): number {
-    return Math.min(5000, ...this.#parts.watch.times.map((time) => time / 10))
+    return Math.min(5000, ...this.#deps.watch.times.map((time) => time / 10))
   }
 
   /**
@@ -197,23 +197,23 @@ export class StopIdle implements Task {
    * reconciler carries it out.
    */
   async activate(signal: AbortSignal): Promise<void> {
-    const own = this.#parts.sessionCache.all().filter(({ node }) => node === this.#parts.node)
+    const own = this.#deps.sessionCache.all().filter(({ node }) => node === this.#deps.node)
     if (!own.some((session) => this.#isDue(session))) return
     try {
-      await this.#parts.canSee()
+      await this.#deps.canSee()
     } catch {
-      this.#parts.watch.blind()
+      this.#deps.watch.blind()
       return
     }
     for (const session of own) {
       if (!this.#isDue(session)) continue
       // In the meantime the session may have become busy, or another node may have recorded its use
       // or its owner's wish to keep it.
-      const { stopIdleAfter } = this.#parts.watch.limitsOf(session.user)
-      const isBusy = await this.#parts.signs.isBusy(session, stopIdleAfter, signal)
-      const [row] = await this.#parts.store.some([session.id])
+      const { stopIdleAfter } = this.#deps.watch.limitsOf(session.user)
+      const isBusy = await this.#deps.signs.isBusy(session, stopIdleAfter, signal)
+      const [row] = await this.#deps.store.some([session.id])
       if (signal.aborted) return
-      this.#parts.watch.saw(session.id, isBusy)
+      this.#deps.watch.saw(session.id, isBusy)
       if (row !== undefined) await this.#stop(row)
     }
   }
@@ -221,16 +221,16 @@ export class StopIdle implements Task {
   #isDue(session: Session): boolean {
     if (session.state !== 'Active' && session.state !== 'Idle') return false
     if (session.desired !== 'running') return false
-    const { stopsAt } = this.#parts.watch.outlook(session)
+    const { stopsAt } = this.#deps.watch.outlook(session)
     return stopsAt !== null && stopsAt <= Date.now()
   }
 
   async #stop(session: Session): Promise<void> {
-    const { stopsFor } = this.#parts.watch.outlook(session)
+    const { stopsFor } = this.#deps.watch.outlook(session)
     if (stopsFor === null || !this.#isDue(session)) return
-    const limits = this.#parts.watch.limitsOf(session.user)
+    const limits = this.#deps.watch.limitsOf(session.user)
     const stopReason = stopSentence(stopsFor, limits)
-    const changed = await this.#parts.store.update(session.id, session.version, {
+    const changed = await this.#deps.store.update(session.id, session.version, {
       desired: 'stopped',
       state: 'Stopping',
       reason: stoppingSentence(stopsFor, limits),
@@ -238,7 +238,7 @@ export class StopIdle implements Task {
       stopCode: 'limit',
     })
     if (changed === undefined) return
-    this.#parts.sessionCache.apply([changed])
-    this.#parts.log.info({ session: session.id, reason: stopReason }, 'a session reached a limit')
+    this.#deps.sessionCache.apply([changed])
+    this.#deps.log.info({ session: session.id, reason: stopReason }, 'a session reached a limit')
   }
 }

@@ -29,7 +29,7 @@ interface Look {
   readonly expected: number
 }
 
-interface IdleWatchParts {
+interface IdleWatchDeps {
   readonly activity: Activity
   readonly limits: Pick<Limits, 'idleLimitsOf' | 'times'>
   /** False for a session that has ended or was removed. */
@@ -45,7 +45,7 @@ interface IdleWatchParts {
  * stopped.
  */
 export class IdleWatch {
-  readonly #parts: IdleWatchParts
+  readonly #deps: IdleWatchDeps
   readonly #now: () => number
   readonly #elapsed: () => number
   readonly #seen = new Map<string, Seen>()
@@ -54,22 +54,22 @@ export class IdleWatch {
   #isBlind = false
 
   /** `now` is in ms since 1970, `elapsed` in ms of a monotonic clock. */
-  constructor(parts: IdleWatchParts) {
-    this.#parts = parts
-    this.#now = parts.now ?? (() => Date.now())
-    this.#elapsed = parts.elapsed ?? (() => performance.now())
+  constructor(deps: IdleWatchDeps) {
+    this.#deps = deps
+    this.#now = deps.now ?? (() => Date.now())
+    this.#elapsed = deps.elapsed ?? (() => performance.now())
     this.#watchedSince = this.#now()
     this.#lastLook = { now: this.#watchedSince, elapsed: this.#elapsed(), expected: 0 }
   }
 
   /** Returns the current limits for sessions of this user. */
   limitsOf(user: string): IdleLimits {
-    return this.#parts.limits.idleLimitsOf(user)
+    return this.#deps.limits.idleLimitsOf(user)
   }
 
   /** All times, for any user, after which a session changes its state, in ms. */
   get times(): readonly number[] {
-    return this.#parts.limits.times
+    return this.#deps.limits.times
   }
 
   /**
@@ -96,7 +96,7 @@ export class IdleWatch {
    * ignored.
    */
   saw(id: string, isBusy: boolean | undefined): void {
-    if (!this.#parts.isLive(id)) return
+    if (!this.#deps.isLive(id)) return
     const before = this.#seen.get(id)
     const elapsed = this.#elapsed()
     const unknownSince = isBusy === undefined ? (before?.unknownSince ?? elapsed) : undefined
@@ -105,7 +105,7 @@ export class IdleWatch {
     const clear = before?.unknownSince !== undefined && before.mayBeBusy && !mayBeBusy
     const since = clear ? this.#now() : (before?.since ?? 0)
     this.#seen.set(id, { mayBeBusy, unknownSince, since })
-    if (isBusy === true) this.#parts.activity.computed(id)
+    if (isBusy === true) this.#deps.activity.computed(id)
   }
 
   /**
@@ -117,9 +117,9 @@ export class IdleWatch {
     const seen = this.#seen.get(session.id)
     return outlook(
       {
-        startedAt: session.startedAt.getTime() + (this.#parts.clockAhead?.() ?? 0),
-        lastUsedAt: this.#parts.activity.lastUsed(session).getTime(),
-        lastBusyAt: this.#parts.activity.lastBusy(session)?.getTime() ?? null,
+        startedAt: session.startedAt.getTime() + (this.#deps.clockAhead?.() ?? 0),
+        lastUsedAt: this.#deps.activity.lastUsed(session).getTime(),
+        lastBusyAt: this.#deps.activity.lastBusy(session)?.getTime() ?? null,
         mayBeBusy: seen?.mayBeBusy ?? true,
         keepUntil: session.keepUntil?.getTime() ?? null,
         watchedSince:

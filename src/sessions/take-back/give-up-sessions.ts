@@ -4,7 +4,7 @@ import { readSome, type SessionCache } from '../session-cache.ts'
 import type { SessionStore } from '../session-store.ts'
 import { isBehind } from './orphan-step.ts'
 
-interface GiveUpSessionsParts {
+interface GiveUpSessionsDeps {
   readonly node: string
   readonly checks: { checked(): Promise<readonly string[]> }
   readonly store: Pick<SessionStore, 'some' | 'removals' | 'skipVersion'>
@@ -19,15 +19,15 @@ interface GiveUpSessionsParts {
 export class GiveUpSessions implements Task {
   readonly name = 'give-up-sessions'
   readonly period = 1000
-  readonly #parts: GiveUpSessionsParts
+  readonly #deps: GiveUpSessionsDeps
 
-  constructor(parts: GiveUpSessionsParts) {
-    this.#parts = parts
+  constructor(deps: GiveUpSessionsDeps) {
+    this.#deps = deps
   }
 
   /** Throws DATABASE_UNAVAILABLE. */
   async activate(): Promise<void> {
-    const { node, checks, store, sessionCache, log } = this.#parts
+    const { node, checks, store, sessionCache, log } = this.#deps
     const waiting = sessionCache.forgotten().filter((session) => session.node !== node)
     if (waiting.length === 0) return
     const checked = await checks.checked()
@@ -35,7 +35,7 @@ export class GiveUpSessions implements Task {
     if (due.length === 0) return
     const ids = due.map(({ id }) => id)
     for (const id of ids) sessionCache.stopWaiting(id)
-    await readSome(ids, this.#parts)
+    await readSome(ids, this.#deps)
     for (const known of due) {
       const row = sessionCache.get(known.id)
       if (row !== undefined && !isBehind(row, known)) continue

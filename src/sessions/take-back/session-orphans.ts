@@ -14,7 +14,7 @@ import type { Location, Session } from '../session.ts'
 /** The reason of a run that the database has never seen end. */
 const ENDED_UNSEEN = 'It has ended. The reason was lost in a failover or restore of the database.'
 
-export interface SessionOrphansParts {
+export interface SessionOrphansDeps {
   readonly node: string
   /** The Launcher cluster; null for the default one. */
   readonly cluster: string | null
@@ -36,19 +36,19 @@ export interface SessionOrphansParts {
  * forgotten, and stops those that were stopped, removed or replaced while this node was away.
  */
 export class SessionOrphans {
-  readonly #parts: SessionOrphansParts
+  readonly #deps: SessionOrphansDeps
   /** When each job was first asked to stop, in running time. */
   readonly #stoppedAt = new Map<string, number>()
   /** The jobs that carry no valid copy of their row. */
   readonly #withoutCopy = new Set<string>()
 
-  constructor(parts: SessionOrphansParts) {
-    this.#parts = parts
+  constructor(deps: SessionOrphansDeps) {
+    this.#deps = deps
   }
 
   /** Writes the sessions of this node that the database has forgotten, from memory. Returns false if one is left. Never rejects. */
   async writeBack(): Promise<boolean> {
-    const { sessionCache, isOwn } = this.#parts
+    const { sessionCache, isOwn } = this.#deps
     for (const session of sessionCache.forgotten().filter(isOwn)) {
       await this.#write(session, 'memory').catch((error: unknown) =>
         this.#failed(session.id, error),
@@ -59,7 +59,7 @@ export class SessionOrphans {
 
   /** Compares all jobs of the Launcher cluster with their rows. Returns false if one is still to be taken back. Throws DATABASE_UNAVAILABLE. */
   async check(all: readonly SessionJob[]): Promise<boolean> {
-    const { cluster, store, sessionCache, isOwn } = this.#parts
+    const { cluster, store, sessionCache, isOwn } = this.#deps
     // The Launcher's default cluster may be an external one, which has its own reconciler.
     const jobs = all.filter(({ job }) => cluster !== null || !job.tags.includes(AGENT_TAG))
     const listed = new Set(jobs.map(({ job }) => job.id))
@@ -97,7 +97,7 @@ export class SessionOrphans {
   }
 
   async #stop({ job, session, epoch }: SessionJob, why: string): Promise<void> {
-    const { jobs, limits, log } = this.#parts
+    const { jobs, limits, log } = this.#deps
     const since = this.#stoppedAt.get(job.id)
     if (since === undefined) {
       this.#stoppedAt.set(job.id, runningTime())
@@ -109,7 +109,7 @@ export class SessionOrphans {
 
   /** Returns false if the row could not be written yet. */
   async #takeBack(found: SessionJob, row: Session | undefined): Promise<boolean> {
-    const { node, jobs, limits } = this.#parts
+    const { node, jobs, limits } = this.#deps
     const { job } = found
     const copy = (await this.#copyOf(found)) ?? this.#copyOfOlderRun(found, row)
     if (copy === undefined) return true
@@ -132,7 +132,7 @@ export class SessionOrphans {
   }
 
   async #copyOf(found: SessionJob): Promise<SessionCopy | undefined> {
-    const { jobs, cluster, log } = this.#parts
+    const { jobs, cluster, log } = this.#deps
     const { job, session } = found
     if (this.#withoutCopy.has(job.id)) return undefined
     const copy = await jobs.copyOf(found)
@@ -148,23 +148,23 @@ export class SessionOrphans {
     const { job, session: id, epoch } = found
     if (row?.user !== job.user || submissionKey(job) !== runKey({ id, epoch })) return undefined
     const startedAt = Date.parse(job.submissionTime) || Date.now()
-    return { ...copyOfSession(row), epoch, cluster: this.#parts.cluster, startedAt }
+    return { ...copyOfSession(row), epoch, cluster: this.#deps.cluster, startedAt }
   }
 
   async #write(session: Session, from: 'memory' | 'launcher'): Promise<boolean> {
-    const { store, log } = this.#parts
+    const { store, log } = this.#deps
     const written = await store.takeBack(session)
     if (written !== undefined) {
       const { id, user, epoch, state } = written
       const about = { session: id, user, epoch, state, from }
       log.warn(about, 'took back a session that the database had forgotten')
     }
-    await readSome([session.id], this.#parts)
+    await readSome([session.id], this.#deps)
     return written !== undefined
   }
 
   #failed(session: string, error: unknown): void {
-    this.#parts.log.warn({ err: error, session }, 'cannot handle an orphaned session')
+    this.#deps.log.warn({ err: error, session }, 'cannot handle an orphaned session')
   }
 }
 

@@ -28,17 +28,17 @@ interface Seen {
  * missing ports are throttled.
  */
 export class SessionPorts {
-  readonly #parts
+  readonly #deps
   readonly #seen = new Map<string, Seen>()
   readonly #current = new Map<string, Promise<readonly JobPort[]>>()
   readonly #next = new Map<string, Promise<readonly JobPort[]>>()
 
-  constructor(parts: {
+  constructor(deps: {
     launcher: Pick<Launcher, 'ports'>
     /** Knows the ports of sessions on other hosts. */
     agents?: { ports(session: PortOwner): Promise<readonly JobPort[]> }
   }) {
-    this.#parts = parts
+    this.#deps = deps
   }
 
   /**
@@ -106,8 +106,8 @@ export class SessionPorts {
   #begin(session: PortOwner, jobId: string): Promise<readonly JobPort[]> {
     this.#next.delete(jobId)
     const at = performance.now()
-    const agents = session.location?.kind === 'address' ? this.#parts.agents : undefined
-    const check = (agents?.ports(session) ?? this.#parts.launcher.ports(jobId))
+    const agents = session.location?.kind === 'address' ? this.#deps.agents : undefined
+    const check = (agents?.ports(session) ?? this.#deps.launcher.ports(jobId))
       .then((ports) => {
         this.#seen.set(session.id, { jobId, at, ports })
         return ports

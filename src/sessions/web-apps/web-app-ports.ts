@@ -12,7 +12,7 @@ const PATIENCE_MS = 200
 const LANGUAGE_SERVER =
   /^(?:language.?server|pylsp|pyls|gopls|jdtls|clangd|rust-analyzer|solargraph|metals)/
 
-interface WebAppPortsParts {
+interface WebAppPortsDeps {
   readonly ports: Pick<SessionPorts, 'list'>
   /** Connects to a port of a session. Throws if that fails. */
   readonly connect: (session: Session, port: number) => Promise<Socket>
@@ -24,17 +24,17 @@ interface WebAppPortsParts {
  * process is not enough.
  */
 export class WebAppPorts {
-  readonly #parts: WebAppPortsParts
+  readonly #deps: WebAppPortsDeps
   /** The listeners of kernels, by session. */
   readonly #kernels = new Map<string, ReadonlySet<string>>()
 
-  constructor(parts: WebAppPortsParts) {
-    this.#parts = parts
+  constructor(deps: WebAppPortsDeps) {
+    this.#deps = deps
   }
 
   /** Returns the current ports, one entry per address. Throws like `SessionPorts.list`. */
   async list(session: Session): Promise<readonly JobPort[]> {
-    const found = await this.#parts.ports.list(session)
+    const found = await this.#deps.ports.list(session)
     const ports = found.filter(({ process }) => !LANGUAGE_SERVER.test(process))
     const known = this.#kernels.get(session.id) ?? new Set()
     const unknown = ports.filter(({ listener }) => !known.has(listener))
@@ -55,7 +55,7 @@ export class WebAppPorts {
   }
 
   async #speaksFirst(session: Session, { port }: JobPort): Promise<boolean> {
-    const socket = await this.#parts.connect(session, port).catch(() => undefined)
+    const socket = await this.#deps.connect(session, port).catch(() => undefined)
     if (socket === undefined) return false
     return new Promise((resolve) => {
       const end = () => {

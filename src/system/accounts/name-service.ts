@@ -43,13 +43,13 @@ export class NameService {
   readonly #accounts = new GatheredLookups((names) => accountsOfMany(this.run, names))
   readonly #groups = new GatheredLookups((names) => groupsOfMany(this.run, names))
 
-  constructor(parts: {
+  constructor(deps: {
     /** Returns why the directory does not answer, or undefined. */
     readonly outage: () => Promise<string | undefined>
     readonly isLocal?: typeof isInFile
   }) {
-    this.#outage = parts.outage
-    this.#isLocal = parts.isLocal ?? isInFile
+    this.#outage = deps.outage
+    this.#isLocal = deps.isLocal ?? isInFile
   }
 
   /** Returns the account with exactly this name. */

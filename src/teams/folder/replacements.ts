@@ -10,7 +10,7 @@ import type { TreeEntry } from './walk-tree.ts'
 /** Copies standard input to standard output, with a hole for each block of zeros. */
 const DD_ARGUMENTS = ['ibs=1M', 'obs=4096', 'conv=sparse']
 
-interface ReplacementParts {
+interface ReplacementDeps {
   readonly keeper: Keeper
   /** The pinned folder of the team. */
   readonly top: string
@@ -19,15 +19,15 @@ interface ReplacementParts {
 
 /** Replaces entries with copies that belong to the keeper. Only an owner of the team can ask for that. */
 export class Replacements {
-  readonly #parts: ReplacementParts
+  readonly #deps: ReplacementDeps
   readonly #writtenPaths: ReadonlySet<string>
   readonly #writtenInodes = new Set<number>()
   /** The first copy of each original, by the original's inode. Its other names in the team become links to that copy. */
   readonly #copies = new Map<number, { below: string; ino: number; original: fs.Stats }>()
 
-  constructor(parts: ReplacementParts) {
-    this.#parts = parts
-    this.#writtenPaths = parts.keeper.as(0, writtenFiles)
+  constructor(deps: ReplacementDeps) {
+    this.#deps = deps
+    this.#writtenPaths = deps.keeper.as(0, writtenFiles)
   }
 
   /** Notes whether a program has opened a file by this name. Call it for all names before the first `replace`. */
@@ -45,7 +45,7 @@ export class Replacements {
     fs.rmSync(draft, { force: true })
     try {
       const known = this.#copies.get(found.ino)
-      if (known !== undefined) fs.linkSync(onDisk(this.#parts.top + known.below), draft)
+      if (known !== undefined) fs.linkSync(onDisk(this.#deps.top + known.below), draft)
       const copy = known ?? { below, ino: this.#copy(entry, draft), original: found }
       const now = fs.lstatSync(path)
       const keys = ['ino', 'size', 'mtimeMs'] as const
@@ -63,7 +63,7 @@ export class Replacements {
 
   /** Returns the inode of the complete copy. */
   #copy({ pinned, found }: TreeEntry, draft: Buffer): number {
-    const { keeper, aclOf } = this.#parts
+    const { keeper, aclOf } = this.#deps
     // Only an open descriptor can carry the owner's permission to the keeper.
     const source = keeper.as(found.uid, () => fs.openSync(pinned, 'r'))
     return closing(source, () =>

@@ -11,7 +11,7 @@ import { standingOf } from './standing.ts'
 import { walkChangingTree } from './walk-changing-tree.ts'
 import { type TreeEntry, walkTree } from './walk-tree.ts'
 
-interface ShareParts extends Omit<TeamWork, 'keeper'> {
+interface ShareDeps extends Omit<TeamWork, 'keeper'> {
   readonly keeper: Keeper
   readonly kind: AclKind
   readonly progress: Progress
@@ -22,7 +22,7 @@ interface ShareParts extends Omit<TeamWork, 'keeper'> {
  * change, unless the order allows copies. A preview changes nothing.
  */
 export class SharedTree {
-  readonly #parts: ShareParts
+  readonly #deps: ShareDeps
   readonly #grants: TeamWork['grants']
   readonly #standings = new Map<number, Standing>()
   readonly #links = new HardLinks()
@@ -31,9 +31,9 @@ export class SharedTree {
   /** The entries that only a copy can fix, by their paths. */
   readonly #stuck = new Map<string, { readonly ino: number; readonly reason: UnchangedReason }>()
 
-  constructor(parts: ShareParts) {
-    this.#parts = parts
-    this.#grants = [...parts.grants, { isGroup: false, id: parts.keeper.uid, canWrite: true }]
+  constructor(deps: ShareDeps) {
+    this.#deps = deps
+    this.#grants = [...deps.grants, { isGroup: false, id: deps.keeper.uid, canWrite: true }]
   }
 
   /** Changes the folder itself, which at once shuts out former members, also from their own files. */
@@ -42,7 +42,7 @@ export class SharedTree {
   }
 
   shareContents(pinned: string): void {
-    const { progress, mayCopy, operation } = this.#parts
+    const { progress, mayCopy, operation } = this.#deps
     const { gid } = fs.statSync(pinned)
     // A folder that cannot be changed often cannot be listed either.
     const failed = new Set<string>()
@@ -63,7 +63,7 @@ export class SharedTree {
   }
 
   #share(entry: TreeEntry, foldersGid: number): void {
-    const { keeper, progress, operation } = this.#parts
+    const { keeper, progress, operation } = this.#deps
     const { below, pinned, found } = entry
     const step = this.#stepOf(entry, foldersGid)
     if (step === 'private' || step === 'system') {
@@ -83,7 +83,7 @@ export class SharedTree {
   }
 
   #replaceStuck(pinned: string): void {
-    const { keeper, progress } = this.#parts
+    const { keeper, progress } = this.#deps
     const inodes = new Set([...this.#stuck.values()].map(({ ino }) => ino))
     const copies = new Replacements({ keeper, top: pinned, aclOf: (found) => this.#aclOf(found) })
     const walk = (foldersLast: boolean) =>
@@ -103,18 +103,18 @@ export class SharedTree {
   }
 
   #setAcl(pinned: string, found: fs.Stats): void {
-    this.#parts.keeper.as(found.uid, () => {
+    this.#deps.keeper.as(found.uid, () => {
       if (found.isFile() && found.mode & SET_IDS) fs.chmodSync(pinned, found.mode & 0o777)
       attributes.write(pinned, this.#aclOf(found))
     })
   }
 
   #stepOf({ pinned, found }: TreeEntry, foldersGid?: number): EntryStep {
-    const { kind, keeper, asker, isAdopting } = this.#parts
+    const { kind, keeper, asker, isAdopting } = this.#deps
     const grants = grantsIn(kind, attributes.read(pinned, ACL_NAMES[kind]))
     const owner =
       this.#standings.get(found.uid) ??
-      standingOf(found.uid, { ...this.#parts, grants: this.#grants })
+      standingOf(found.uid, { ...this.#deps, grants: this.#grants })
     this.#standings.set(found.uid, owner)
     return entryStep({
       isFolder: found.isDirectory(),
@@ -130,7 +130,7 @@ export class SharedTree {
   }
 
   #aclOf(found: fs.Stats) {
-    return aclOf(this.#parts.kind, this.#grants, {
+    return aclOf(this.#deps.kind, this.#grants, {
       mode: found.mode,
       isFolder: found.isDirectory(),
     })

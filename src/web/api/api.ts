@@ -40,9 +40,9 @@ interface RequestOptions {
 
 /** Calls the server's API. Every failure is an ApiError; a 401 also calls `onNotSignedIn`. */
 export class Api {
-  readonly #parts
+  readonly #deps
 
-  constructor(parts: {
+  constructor(deps: {
     fetch: typeof globalThis.fetch
     clock: ServerClock
     /** Proves that requests come from one of Atelier's own pages. */
@@ -51,7 +51,7 @@ export class Api {
     isPersonHere: () => boolean
     onNotSignedIn: () => void
   }) {
-    this.#parts = parts
+    this.#deps = deps
   }
 
   /** Returns the JSON of the response, or `null` if it has no body. */
@@ -61,11 +61,11 @@ export class Api {
     options: RequestOptions = {},
   ): Promise<T> {
     const response = await this.#send(method, path, options)
-    this.#parts.clock.observe(response.headers.get('date'))
+    this.#deps.clock.observe(response.headers.get('date'))
     const text = await response.text().catch(() => '')
     if (response.ok) return (text === '' ? null : JSON.parse(text)) as T
     const error = errorOf(response.status, text)
-    if (error.status === 401 && !OF_SIGN_IN.has(error.code)) this.#parts.onNotSignedIn()
+    if (error.status === 401 && !OF_SIGN_IN.has(error.code)) this.#deps.onNotSignedIn()
     throw error
   }
 
@@ -80,7 +80,7 @@ export class Api {
     if (response.status === 416) return { bytes: new Uint8Array(), size: 0, version: null }
     if (!response.ok) {
       const error = errorOf(response.status, await response.text().catch(() => ''))
-      if (error.status === 401) this.#parts.onNotSignedIn()
+      if (error.status === 401) this.#deps.onNotSignedIn()
       throw error
     }
     const bytes = new Uint8Array(await response.arrayBuffer())
@@ -104,13 +104,13 @@ export class Api {
       throw new ApiError('BAD_REQUEST', 400, 'This address is invalid. Reload the page.')
     }
     try {
-      return await this.#parts.fetch(API + path, {
+      return await this.#deps.fetch(API + path, {
         method,
         headers: {
           accept: 'application/json',
           'content-type': 'application/json',
-          ...(this.#parts.isPersonHere() ? { 'x-atelier-person': 'true' } : {}),
-          ...(this.#parts.pageKey === undefined ? {} : { 'x-atelier-page': this.#parts.pageKey }),
+          ...(this.#deps.isPersonHere() ? { 'x-atelier-person': 'true' } : {}),
+          ...(this.#deps.pageKey === undefined ? {} : { 'x-atelier-page': this.#deps.pageKey }),
           ...(range === undefined ? {} : { range }),
           ...(idempotencyKey === undefined ? {} : { 'idempotency-key': idempotencyKey }),
         },

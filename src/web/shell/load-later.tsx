@@ -12,7 +12,7 @@ const PAUSE_MS = 60_000
 
 export type TabStorage = Pick<Storage, 'getItem' | 'setItem'>
 
-interface ReloadParts {
+interface ReloadDeps {
   /** Returns the storage of this tab; may throw if the browser blocks it. */
   readonly storage: () => TabStorage
   /** Returns the time in ms since 1970. */
@@ -65,14 +65,14 @@ function NotLoaded(): ReactNode {
 }
 
 /** Reloads the page and returns true, unless this tab did so in the last minute or storage is blocked. */
-export async function reloadOnce(parts: ReloadParts): Promise<boolean> {
+export async function reloadOnce(deps: ReloadDeps): Promise<boolean> {
   try {
-    const last = Number(parts.storage().getItem(KEY))
-    if (parts.now() - last < PAUSE_MS || !(await parts.isServerUp())) return false
-    parts.storage().setItem(KEY, String(parts.now()))
+    const last = Number(deps.storage().getItem(KEY))
+    if (deps.now() - last < PAUSE_MS || !(await deps.isServerUp())) return false
+    deps.storage().setItem(KEY, String(deps.now()))
   } catch {
     return false
   }
-  parts.reload()
+  deps.reload()
   return true
 }

@@ -5,7 +5,7 @@ import { teamStore } from '../../database/stores/teams/team-store.ts'
 import type { LauncherClient } from '../../launcher/service/client.ts'
 import { findGroups, nameService } from '../../system/accounts/accounts.ts'
 import { ReconcileTeams } from '../../teams/reconcile-teams.ts'
-import type { TeamParts } from '../../teams/team-parts.ts'
+import type { TeamDeps } from '../../teams/team-parts.ts'
 import { Teams } from '../../teams/teams.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
 import type { NodeControls } from '../subject.ts'
@@ -22,8 +22,8 @@ export function wireTeams(
   { launcher, audit, hint }: TeamsDeps,
 ) {
   const store = teamStore(database)
-  const order: TeamParts['order'] = (wanted, signal) => launcher.orderForTeam(wanted, signal)
-  const reconcile: TeamParts['reconcile'] = (team) => hint('reconcile-teams', team)
+  const order: TeamDeps['order'] = (wanted, signal) => launcher.orderForTeam(wanted, signal)
+  const reconcile: TeamDeps['reconcile'] = (team) => hint('reconcile-teams', team)
   const groupsOf = async (user: string) => (await findGroups(user)) ?? []
   const teams = new Teams({ store, live, order, identify, groupsOf, reconcile })
   return {
@@ -33,7 +33,7 @@ export function wireTeams(
   }
 }
 
-async function identify(member: string): ReturnType<TeamParts['identify']> {
+async function identify(member: string): ReturnType<TeamDeps['identify']> {
   if (member.startsWith('@')) {
     const group = await nameService.findGroup(member.slice(1))
     return group && { name: `@${group.name}`, id: group.gid }

@@ -1,5 +1,5 @@
 import type { Api } from '../../api/api.ts'
-import { type PersonalDataParts, personalDataRoutes } from '../../api/users/personal-data.ts'
+import { type PersonalDataDeps, personalDataRoutes } from '../../api/users/personal-data.ts'
 import { sessionLogRoutes } from '../../api/users/session-log.ts'
 import { userChangeRoutes } from '../../api/users/user-changes.ts'
 import { userRoutes } from '../../api/users/users.ts'
@@ -62,7 +62,7 @@ export function wireUsers({ live, database, clusterKey }: OpenedNode, deps: User
     key: chainKey(clusterKey),
     audit,
   })
-  const routeParts: PersonalDataParts = {
+  const routeParts: PersonalDataDeps = {
     live,
     users,
     accounts,

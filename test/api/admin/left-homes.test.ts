@@ -1,10 +1,10 @@
 import t from 'tap'
-import { leftHomes, type LeftHomesParts } from '../../../src/api/users/left-homes.ts'
+import { leftHomes, type LeftHomesDeps } from '../../../src/api/users/left-homes.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 
 const local = { Local: { type: 'local' } }
 const pods = { Pods: { type: 'kubernetes' } }
-const site: LeftHomesParts = {
+const site: LeftHomesDeps = {
   clusters: { ...local, ...pods },
   homeOf: async (user) => `/home/${user}`,
   offersOf: async (user) => ({ storage: [`the volume claim home-${user}`] }),
@@ -16,7 +16,7 @@ t.test('a release warns of each home and volume that stays', async (t) => {
     /^The home directory \/home\/ada stays/,
     /Pods, the volume claim home-ada stays/,
   ]
-  const cases: [Partial<LeftHomesParts>, ...RegExp[]][] = [
+  const cases: [Partial<LeftHomesDeps>, ...RegExp[]][] = [
     [{}, home, volume],
     [{ clusters: local }, home],
     [{ clusters: pods }, volume],

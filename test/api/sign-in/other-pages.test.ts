@@ -1,5 +1,5 @@
 import t from 'tap'
-import { type SignedInParts, signedIn } from '../../../src/api/sign-in/signed-in.ts'
+import { type SignedInDeps, signedIn } from '../../../src/api/sign-in/signed-in.ts'
 
 t.test("a page that is not Atelier's own lacks the rights of an administrator", async (t) => {
   for (const [sender, mayUsePower, role] of [
@@ -14,7 +14,7 @@ t.test("a page that is not Atelier's own lacks the rights of an administrator", 
       },
       pageKeys: { senderOf: () => sender },
       isSecure: () => true,
-    } as unknown as SignedInParts
+    } as unknown as SignedInDeps
     const ctx = { req: { method: 'GET', headers: {} }, res: { once() {} }, state: {}, set() {} }
     await signedIn(deps)(ctx as never, async () => undefined)
     t.match(ctx.state, { mayUsePower, role })

@@ -20,7 +20,7 @@ export interface OpenSession {
   console?: { readonly id: string; readonly inputs: number } | undefined
 }
 
-interface PersonParts {
+interface PersonDeps {
   readonly id: string
   readonly name: string
   readonly uid: number
@@ -41,17 +41,17 @@ export class Person {
   readonly sessions = new Map<string, OpenSession>()
   client: Client
   laptop: Laptop | undefined
-  readonly #parts: PersonParts
+  readonly #deps: PersonDeps
   readonly #seen = new Set<string>()
   #turn: Promise<unknown> = Promise.resolve()
 
-  constructor(parts: PersonParts) {
-    this.#parts = parts
-    this.id = parts.id
-    this.uid = parts.uid
-    this.home = parts.home
-    this.isAssigned = parts.isAssigned
-    this.client = new Client(parts.name, parts.site.address, parts.recorder)
+  constructor(deps: PersonDeps) {
+    this.#deps = deps
+    this.id = deps.id
+    this.uid = deps.uid
+    this.home = deps.home
+    this.isAssigned = deps.isAssigned
+    this.client = new Client(deps.name, deps.site.address, deps.recorder)
   }
 
   get name(): string {
@@ -64,7 +64,7 @@ export class Person {
   }
 
   async signIn(name = this.name): Promise<void> {
-    this.client = await signInAs(name, this.#parts)
+    this.client = await signInAs(name, this.#deps)
   }
 
   /** Runs work after the person's earlier work, because a person does one thing at a time. */
@@ -76,7 +76,7 @@ export class Person {
 
   /** Sends a request to the API, and records the marked texts in its answer. */
   async request<T>(method: string, path: string, body?: object): Promise<Answer<T>> {
-    const { recorder } = this.#parts
+    const { recorder } = this.#deps
     const answer = await this.client.ask<T>(method, `/api/v1${path}`, {
       ...(body && { body }),
       patience: PATIENCE_MS,
@@ -120,7 +120,7 @@ export class Person {
 /** Signs in with a new browser. Nodes may need a moment to notice a changed account. */
 export async function signInAs(
   name: string,
-  { site, recorder }: Pick<PersonParts, 'site' | 'recorder'>,
+  { site, recorder }: Pick<PersonDeps, 'site' | 'recorder'>,
 ): Promise<Client> {
   const client = new Client(name, site.address, recorder)
   return patiently(`${name} can sign in`, () =>

@@ -17,7 +17,7 @@ export interface Version {
   readonly settings: Readonly<Record<string, object>>
 }
 
-interface ServerParts {
+interface ServerDeps {
   readonly name: string
   readonly host: TestHost
   readonly socket: HeldSocket
@@ -40,7 +40,7 @@ export class Server {
   readonly #port: number
   #program = ''
 
-  constructor({ name, host, socket, directory, recorder }: ServerParts) {
+  constructor({ name, host, socket, directory, recorder }: ServerDeps) {
     this.name = name
     this.host = host
     this.directory = directory

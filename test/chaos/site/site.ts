@@ -41,7 +41,7 @@ export type Equipment = Pick<Site, 'homes'> & Pick<Version, 'settings'>
 interface SiteOptions {
   readonly names: readonly string[]
   /** `own` is the address at which the servers reach the run's own process. */
-  readonly equip: (parts: { own: string; witness: Witness }) => Promise<Equipment>
+  readonly equip: (deps: { own: string; witness: Witness }) => Promise<Equipment>
   /** An empty folder that every account can enter. */
   readonly root: string
   readonly program: string

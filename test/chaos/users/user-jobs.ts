@@ -4,7 +4,7 @@ import type { SeenJob } from '../history.ts'
 import type { Random } from '../random.ts'
 import { type Client, seenJob } from './client.ts'
 
-interface UserJobsParts {
+interface UserJobsDeps {
   readonly client: Client
   readonly random: Random
   readonly home: string
@@ -14,7 +14,7 @@ interface UserJobsParts {
 
 /** What a simulated user does with jobs. */
 export class UserJobs {
-  readonly #parts: UserJobsParts
+  readonly #deps: UserJobsDeps
   /** The ids of the acknowledged jobs by their mark. */
   readonly #ids = new Map<string, string>()
   /** The marks of the jobs whose end the user has not read yet. */
@@ -23,13 +23,13 @@ export class UserJobs {
   /** A submission without a clear answer. The user repeats it with the same key. */
   #unanswered: { readonly mark: string; readonly lines: number } | undefined
 
-  constructor(parts: UserJobsParts) {
-    this.#parts = parts
+  constructor(deps: UserJobsDeps) {
+    this.#deps = deps
   }
 
   /** Submits, reads or stops a job, or does nothing. */
   async act(): Promise<void> {
-    const { client, random } = this.#parts
+    const { client, random } = this.#deps
     if (this.#unanswered !== undefined || random.chance(15)) return this.#submit()
     if (this.#open.size === 0 || random.chance(50)) return
     const mark = random.pick([...this.#open])
@@ -48,7 +48,7 @@ export class UserJobs {
   }
 
   async #submit(): Promise<void> {
-    const { client, random, home, witness } = this.#parts
+    const { client, random, home, witness } = this.#deps
     const { mark, lines } = (this.#unanswered ??= {
       mark: `job-${client.user}-${++this.#count}`,
       lines: random.pick([1, 10, 50, 150, 300]),
@@ -69,7 +69,7 @@ export class UserJobs {
   }
 
   async #read(mark: string): Promise<boolean> {
-    const { client } = this.#parts
+    const { client } = this.#deps
     const { user, recorder } = client
     const path = `/api/v1/jobs/${this.#ids.get(mark)}`
     // The state first, because the output must be whole from the moment at which the job is shown as ended.

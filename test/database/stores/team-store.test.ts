@@ -2,7 +2,7 @@ import t from 'tap'
 import { teamStore } from '../../../src/database/stores/teams/team-store.ts'
 import { emptyReport, type TeamOrder } from '../../../src/launcher/service/team-folders.ts'
 import { ReconcileTeams } from '../../../src/teams/reconcile-teams.ts'
-import type { TeamParts } from '../../../src/teams/team-parts.ts'
+import type { TeamDeps } from '../../../src/teams/team-parts.ts'
 import { type Member, stateOf, type Team } from '../../../src/teams/team.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'
 import { silent } from '../../fixtures/silent-log.ts'
@@ -52,7 +52,7 @@ t.test('the task repairs a folder whose fingerprint differs from the stored one'
   let onDisk = ''
   const task = new ReconcileTeams({
     store,
-    live: { config: { teams: { directory: '/teams' } } } as TeamParts['live'],
+    live: { config: { teams: { directory: '/teams' } } } as TeamDeps['live'],
     async *order({ operation }: TeamOrder) {
       if (operation === 'apply') seen.push((onDisk = 'applied'))
       yield { ...DONE, fingerprints: { lab: onDisk } }

@@ -14,7 +14,7 @@ import {
   nextHop,
   parseRoute,
   resolveTarget,
-  type RouteParts,
+  type RouteDeps,
   type RoutingFacts,
   type SessionRoute,
 } from '../../../src/gateway/proxy/route.ts'
@@ -337,7 +337,7 @@ function routing(changes: Partial<Session> = {}, hop?: { session: string; relay?
     return { session: known, used: () => steps.push('sign-in used') }
   }
   const prepare = async (host: string) => void steps.push(`prepare ${host}`)
-  const parts = {
+  const deps = {
     access: { admit: admitAt('Atelier'), admitToApp: admitAt('the app') },
     facts: { node: 'here', ides: { get: () => ({ keepsPrefix: true, isUse: () => 'IDE' }) } },
     hops: { open: () => hop },
@@ -346,10 +346,10 @@ function routing(changes: Partial<Session> = {}, hop?: { session: string; relay?
     targets: { ofIde: () => ({ place: 'IDE' }), ofApp: () => ({ place: 'app', prepare }) },
     peerTargets: { of: ({ name }: Peer) => ({ place: name }) },
     activity: { used: (id: string) => steps.push(`${id} used`) },
-  } as unknown as RouteParts
+  } as unknown as RouteDeps
   const resolve = (url: string, kind: 'request' | 'upgrade' = 'request') => {
     const request = { url, headers: { host: 'h' } } as IncomingMessage
-    return resolveTarget(request, kind, parseRoute(url) as SessionRoute, parts)
+    return resolveTarget(request, kind, parseRoute(url) as SessionRoute, deps)
   }
   return { resolve, steps }
 }

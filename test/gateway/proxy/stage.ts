@@ -139,7 +139,7 @@ const NO_APPS: Apps = {
 /** Starts a session proxy on a real port. Only the IDE jupyterlab keeps its prefix and needs a token. */
 export async function stage(
   t: Teardown,
-  parts: {
+  deps: {
     sessions: readonly Session[]
     upgradeTimes?: UpgradeTimes
     waitTimes?: WaitTimes
@@ -156,7 +156,7 @@ export async function stage(
     control?: (apiForwarder: ApiForwarder, hops: SealedHops) => RequestListener
   },
 ) {
-  const sessions = new Map(parts.sessions.map((each) => [each.id, each]))
+  const sessions = new Map(deps.sessions.map((each) => [each.id, each]))
   const admitted: [id: string, kind: string][] = []
   const activity: string[] = []
   /** The sessions whose use has renewed the sign-in. */
@@ -167,10 +167,10 @@ export async function stage(
   const renewals: (string | undefined)[] = []
   const logged: [level: string, fields: unknown][] = []
   const write = (level: string) => (fields: unknown) => void logged.push([level, fields])
-  const server = parts.tls
-    ? createPeerServer(parts.tls)
-    : createHttpServer({ lingerMs: parts.lingerMs ?? WAIT_LIMIT_MS })
-  const node = parts.node ?? 'here'
+  const server = deps.tls
+    ? createPeerServer(deps.tls)
+    : createHttpServer({ lingerMs: deps.lingerMs ?? WAIT_LIMIT_MS })
+  const node = deps.node ?? 'here'
   const hops = new SealedHops({ key: HOP_KEY, node })
   const ide = (name: string): Ide => ({
     keepsPrefix: name !== 'vscode',
@@ -183,8 +183,8 @@ export async function stage(
     isUse: ({ path }) => !path.startsWith('/poll'),
     isUseFrame: ({ start }) => start.toString() !== 'by itself',
   })
-  const peers = parts.peers ?? { get: () => undefined, refresh: async () => undefined }
-  const trust = parts.peerTls && createSecureContext({ ...parts.peerTls })
+  const peers = deps.peers ?? { get: () => undefined, refresh: async () => undefined }
+  const trust = deps.peerTls && createSecureContext({ ...deps.peerTls })
   const peerTargets = new PeerTargets({ hops, trust })
   const log = {
     debug: write('debug'),
@@ -198,7 +198,7 @@ export async function stage(
     hops,
     log,
     clientOf: (request: IncomingMessage) => clientOf(request, hops.open(request)),
-    ...(parts.waitTimes ? { waitTimes: parts.waitTimes } : undefined),
+    ...(deps.waitTimes ? { waitTimes: deps.waitTimes } : undefined),
   }
   const apiForwarder = new ApiForwarder({ ...shared, node })
   const admit: SessionAccess['admit'] = (request, id, kind) => {
@@ -222,7 +222,7 @@ export async function stage(
     server,
     access: { admit, admitToApp: (request, { id }, kind) => admit(request, id, kind) },
     sshAccess: { admit: () => Promise.reject(new Error('no SSH here')) },
-    apps: parts.apps ?? NO_APPS,
+    apps: deps.apps ?? NO_APPS,
     withheld: 'X-Remote-User',
     facts: {
       node,
@@ -231,11 +231,11 @@ export async function stage(
       agentKeyOf: () => AGENT_KEY,
     },
     activity: { used: (id) => void activity.push(`used ${id}`) },
-    ...(parts.upgradeTimes ? { upgradeTimes: parts.upgradeTimes } : undefined),
+    ...(deps.upgradeTimes ? { upgradeTimes: deps.upgradeTimes } : undefined),
   })
   await plane.start()
   await apiForwarder.start()
-  const control = parts.control?.(apiForwarder, hops)
+  const control = deps.control?.(apiForwarder, hops)
   server.on('request', (request, response) => {
     if (control === undefined || isSessionTraffic(request.url)) plane.handle(request, response)
     else control(request, response)
@@ -243,7 +243,7 @@ export async function stage(
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     plane.upgrade(request, socket, head)
   })
-  server.listen(parts.port ?? 0, '127.0.0.1')
+  server.listen(deps.port ?? 0, '127.0.0.1')
   await once(server, 'listening')
   const { port } = server.address() as AddressInfo
   t.teardown(async () => {

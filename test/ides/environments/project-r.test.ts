@@ -93,7 +93,7 @@ const versions = new Versions({
   runAs,
   log: silent,
 })
-const parts = { runAs, versions, ides: { rPlaces } }
+const deps = { runAs, versions, ides: { rPlaces } }
 
 t.test('the nearest renv.lock chooses the minor version for sessions and jobs', async (t) => {
   lock('study', '8.1.0')
@@ -147,7 +147,7 @@ t.test(
 )
 
 t.test('a schedule keeps its R when renv.lock changes or appears', async (t) => {
-  const keep = environmentKeeper(parts)
+  const keep = environmentKeeper(deps)
   t.equal((await keep('ada', requestIn('study'))).r, old)
   t.equal((await keep('ada', requestIn('cluster'))).r, 'module:R/8.3.0-gfbf')
   const request = await keep('ada', requestIn('plain'))
@@ -159,7 +159,7 @@ t.test('a schedule keeps its R when renv.lock changes or appears', async (t) => 
 })
 
 t.test('the dialogs and the command line know the R of a project', async (t) => {
-  t.strictSame((await expectedPrograms(parts, 'ada', requestIn('study'))).items, [
+  t.strictSame((await expectedPrograms(deps, 'ada', requestIn('study'))).items, [
     { language: 'r', version: '8.1.2', path: old },
   ])
   const fresh = new Versions({

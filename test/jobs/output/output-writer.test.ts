@@ -58,9 +58,9 @@ async function tell(files: OutputFiles, printed: readonly JobOutput[], broken?: 
 
 async function breakOff(
   files: OutputFiles,
-  parts: { writer: OutputWriter; piece: JobOutput; fresh: Buffer; broken: Broken },
+  deps: { writer: OutputWriter; piece: JobOutput; fresh: Buffer; broken: Broken },
 ): Promise<void> {
-  const { writer, piece, fresh, broken } = parts
+  const { writer, piece, fresh, broken } = deps
   if (broken.at === 'index') {
     const before = await sizeOf(files.lines)
     await writer.append(piece.type, fresh)

@@ -1,6 +1,6 @@
 import t from 'tap'
 import { DEFAULT_ID } from '../../../src/ides/environments/language-version.ts'
-import type { EnvironmentParts } from '../../../src/jobs/requests/expected-programs.ts'
+import type { EnvironmentDeps } from '../../../src/jobs/requests/expected-programs.ts'
 import {
   changesEnvironment,
   environmentKeeper,
@@ -27,13 +27,13 @@ const printed = (r = '/opt/R/4.2', version = '4.1.0') =>
 
 /** Returns the Python, environment and R that a schedule keeps. Without `output`, the account must not be asked. */
 async function kept(changes: Partial<JobRequest>, output?: string) {
-  const parts = {
+  const deps = {
     runAs: async () => output ?? Promise.reject(new Error('The account was asked.')),
     ides: { rPlaces: { paths: [], modules: [] } },
     // The R of a folder may be newer than the last scan.
     versions: { list: async (_user: string, { rescan = false }) => (rescan ? VERSIONS : []) },
-  } as unknown as EnvironmentParts
-  const { python, keptEnvironment, r } = await environmentKeeper(parts)('ann', request(changes))
+  } as unknown as EnvironmentDeps
+  const { python, keptEnvironment, r } = await environmentKeeper(deps)('ann', request(changes))
   return [python, keptEnvironment, r]
 }
 

@@ -23,14 +23,14 @@ type TickRow = Partial<JobRow> & {
  */
 export async function runTick(
   database: Pick<Database, 'query'>,
-  parts: {
+  deps: {
     readonly schedule: Schedule
     readonly next: Date | null
     readonly job: NewJob
     readonly maxUnfinished: number | null
   },
 ): Promise<TickOutcome> {
-  const { schedule, next, job, maxUnfinished } = parts
+  const { schedule, next, job, maxUnfinished } = deps
   const columns = newJobColumns(job, { key: null, fingerprint: null })
   const places = columns.map(({ type }, place) => `$${place + 10}::${type}`)
   const [row] = await database.query<TickRow>(

@@ -15,7 +15,7 @@ import { HINT_MARK, WAIT_MARK } from './protocol.ts'
 /** The time between two looks at a starting app, in ms. Each reads all of /proc. */
 const LOOK_MS = 3000
 
-interface HintParts extends AppPlace {
+interface HintDeps extends AppPlace {
   readonly environment: NodeJS.ProcessEnv
   /** True if the Launcher has closed the port to other accounts and computers. */
   readonly isPrivate: boolean
@@ -25,19 +25,19 @@ interface HintParts extends AppPlace {
 
 /** Names probable mistakes in the table of a web app, each once, from what the running app does. */
 export class Hints {
-  readonly #parts: HintParts
+  readonly #deps: HintDeps
   readonly #given = new Set<string>()
   #lookedAt = performance.now()
 
-  constructor(parts: HintParts) {
-    this.#parts = parts
+  constructor(deps: HintDeps) {
+    this.#deps = deps
   }
 
   /** Looks at the ports of the app. */
   look({ isReady }: { readonly isReady: boolean }): void {
     if (!isReady && performance.now() - this.#lookedAt < LOOK_MS) return
     this.#lookedAt = performance.now()
-    const { uid, port, socket, environment, isPrivate } = this.#parts
+    const { uid, port, socket, environment, isPrivate } = this.#deps
     const processes = () =>
       listProcesses().filter(({ jobId }) => jobId === environment[JOB_ID_VARIABLE])
     const ports = [...new Set(servedPorts({ record: { uid }, processes }).map((each) => each.port))]
@@ -66,7 +66,7 @@ export class Hints {
 
   /** Notes that the app has answered a request without the secret, at a port that is open to other accounts. */
   exposed(): void {
-    const { port, hasSecret } = this.#parts
+    const { port, hasSecret } = this.#deps
     const cause = hasSecret ? 'It ignores the secret in secret_header' : 'It asks for no secret'
     this.#give(
       `Every account of this host can use it at port ${port}. ${cause}. Use $ATELIER_SOCKET, let the app check the secret, or run it where launcher.private_ports applies.`,
@@ -87,7 +87,7 @@ export class Hints {
   }
 
   #give(text: string, mark = HINT_MARK): void {
-    if (!this.#given.has(text)) this.#parts.log(mark + text)
+    if (!this.#given.has(text)) this.#deps.log(mark + text)
     this.#given.add(text)
   }
 }

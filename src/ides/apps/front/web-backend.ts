@@ -10,7 +10,7 @@ import type { FrontSettings } from './protocol.ts'
 const IDLE_MS = 1000
 const READY_MS = 30_000
 
-interface WebParts {
+interface WebDeps {
   readonly settings: FrontSettings
   readonly address: Pick<AppAddress, 'connect'>
   readonly secret: string
@@ -19,7 +19,7 @@ interface WebParts {
 }
 
 /** Forwards requests and WebSockets to a web app, with the path and the secret that its table asks for. */
-export function webBackend({ settings, address, secret, onRefusal }: WebParts): Backend {
+export function webBackend({ settings, address, secret, onRefusal }: WebDeps): Backend {
   const { prefix, secretHeader, readyPath } = settings
   const [name, scheme] = secretHeader?.split(': ') ?? []
   const added = name ? { [name.toLowerCase()]: scheme ? `${scheme} ${secret}` : secret } : {}

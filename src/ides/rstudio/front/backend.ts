@@ -15,7 +15,7 @@ export interface Backend {
 }
 
 /** What a backend is built from. */
-export interface BackendParts {
+export interface BackendDeps {
   /** The path of the session without a trailing slash: `/s/<id>`. */
   readonly prefix: string
   /** The private folder of this run of the session. */

@@ -5,7 +5,7 @@ import { promisify } from 'node:util'
 import { shellQuote } from '../../../system/shell-quote.ts'
 import { SESSION_MARK } from '../../environments/used-programs.ts'
 import { newestRIn, preloadFor, problemWithR } from '../usable-r.ts'
-import type { BackendParts } from './backend.ts'
+import type { BackendDeps } from './backend.ts'
 import type { Environment } from './protocol.ts'
 
 /** Prints what R's own start script sets. rsession loads R as a library, without that script. */
@@ -17,7 +17,7 @@ const QUESTION = `writeLines(c("", "atelier", as.character(getRversion()), R.hom
  */
 export async function environmentOfR(
   build: string,
-  { environment, directory, log }: Pick<BackendParts, 'environment' | 'directory' | 'log'>,
+  { environment, directory, log }: Pick<BackendDeps, 'environment' | 'directory' | 'log'>,
 ): Promise<Environment> {
   const inPath = await askR('R', build, environment)
   if (typeof inPath === 'object') return inPath

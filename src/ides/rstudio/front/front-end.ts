@@ -40,12 +40,12 @@ const FIXED: Readonly<Record<string, string>> = {
  * Returns a function that responds with the pages and files of RStudio's front end in a build. It returns false
  * for all other requests. rsession accepts requests whose header has the same token as their cookie.
  */
-export function frontEnd(parts: {
+export function frontEnd(deps: {
   readonly build: string
   readonly prefix: string
   readonly csrfToken: string
 }): (request: IncomingMessage, response: ServerResponse) => Promise<boolean> {
-  const { build, prefix, csrfToken } = parts
+  const { build, prefix, csrfToken } = deps
   const www = join(build, 'env/lib/rstudio/www')
   const marks: Readonly<Record<string, string>> = {
     compiler_stack_mode: 'native',

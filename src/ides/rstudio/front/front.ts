@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { chmodSync, existsSync, rmSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
-import type { Backend, BackendParts } from './backend.ts'
+import type { Backend, BackendDeps } from './backend.ts'
 import { askAgain, sendJson } from './forward.ts'
 import { ownSession } from './own-session.ts'
 import { answerTrust, pageScript, SCRIPT_PATH, TRUST_PATH } from './page.ts'
@@ -109,9 +109,9 @@ export async function runFront(context: FrontContext): Promise<number> {
   return NOT_SAVED
 }
 
-function startBackend({ server, build }: FrontSettings, parts: BackendParts): Promise<Backend> {
-  if (server !== undefined && existsSync(server.file)) return startServer(server, parts)
-  if (build !== undefined && existsSync(build)) return ownSession(build, parts)
+function startBackend({ server, build }: FrontSettings, deps: BackendDeps): Promise<Backend> {
+  if (server !== undefined && existsSync(server.file)) return startServer(server, deps)
+  if (build !== undefined && existsSync(build)) return ownSession(build, deps)
   const places = [server?.file, build].filter((place) => place !== undefined).join(' or ')
   throw new Error(`This host has no ${places}. An administrator must install RStudio here.`)
 }

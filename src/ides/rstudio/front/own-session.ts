@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
 import { commandExists } from '../../install/system-packages.ts'
-import { type Backend, type BackendParts, checkSocketPath } from './backend.ts'
+import { type Backend, type BackendDeps, checkSocketPath } from './backend.ts'
 import { environmentOfR } from './choose-r.ts'
 import { forward, pathOf, askAgain, sendJson, tryConnect } from './forward.ts'
 import { frontEnd } from './front-end.ts'
@@ -43,8 +43,8 @@ const UNAVAILABLE = { code: 2, message: 'Service unavailable' }
  * Does the work of RStudio Server for the RStudio that Atelier installs. It serves the front end and starts rsession when
  * a page needs R: at first, after "Restart R", after `q()` and after a switch of project. Throws if no R is usable.
  */
-export async function ownSession(build: string, parts: BackendParts): Promise<Backend> {
-  const { prefix, directory, state, stop, log } = parts
+export async function ownSession(build: string, deps: BackendDeps): Promise<Backend> {
+  const { prefix, directory, state, stop, log } = deps
   const { username, uid } = userInfo()
   const rstudio = join(build, 'env/lib/rstudio')
   // All accounts may use the socket of rsession, so its folder is private.
@@ -52,8 +52,8 @@ export async function ownSession(build: string, parts: BackendParts): Promise<Ba
   const socketPath = join(sockets, `${username}-d`)
   checkSocketPath(socketPath)
   mkdirSync(sockets, { recursive: true, mode: 0o700 })
-  const files = parts.prepare(join(rstudio, 'bin/rsession'), {
-    ...(await environmentOfR(build, parts)),
+  const files = deps.prepare(join(rstudio, 'bin/rsession'), {
+    ...(await environmentOfR(build, deps)),
     RS_SESSION_TMP_DIR: sockets,
     RSTUDIO_LIMIT_RPC_CLIENT_UID: String(uid),
     RSTUDIO_MINIMUM_USER_ID: '0',
@@ -85,7 +85,7 @@ export async function ownSession(build: string, parts: BackendParts): Promise<Ba
       const how = signal ?? `exit code ${code}`
       if (code !== QUIT && code !== RESTART && code !== SAVED) {
         log(`R has ended with ${how}.\n${state.logTail()}`)
-        parts.onCrash(signal === 'SIGKILL')
+        deps.onCrash(signal === 'SIGKILL')
       }
       child = undefined
     })

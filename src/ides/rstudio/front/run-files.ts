@@ -37,7 +37,7 @@ RMARKDOWN_MATHJAX_PATH RS_INITIAL_PROJECT RS_INITIAL_WD RS_RPOSTBACK_PATH RSTUDI
 /** The files in the site's configuration that a session replaces or cannot read. */
 const OWN_CONFIG = ['rstudio-prefs.json', 'session-rpc-key', 'secure-cookie-key']
 
-interface RunParts {
+interface RunDeps {
   readonly home: string
   /** The private folder of the session. */
   readonly directory: string
@@ -50,8 +50,8 @@ interface RunParts {
 }
 
 /** Writes what rsession needs besides its command line, for RStudio Server and the front alike. */
-export function writeRunFiles(parts: RunParts): RunFiles {
-  const { directory, rsession, state } = parts
+export function writeRunFiles(deps: RunDeps): RunFiles {
+  const { directory, rsession, state } = deps
   const folder = join(directory, 'rstudio')
   const config = join(folder, 'xdg', 'rstudio')
   mkdirSync(config, { recursive: true, mode: 0o700 })
@@ -61,12 +61,8 @@ export function writeRunFiles(parts: RunParts): RunFiles {
   }
   const program = (name: string) =>
     write(name, programText(new URL(`${name}.sh`, import.meta.url)), 0o700)
-  writeConfig(config, program('terminal'), parts)
-  const {
-    RSTUDIO_CONFIG_DIR: _,
-    XDG_CONFIG_DIRS: others = '/etc/xdg',
-    ...given
-  } = parts.environment
+  writeConfig(config, program('terminal'), deps)
+  const { RSTUDIO_CONFIG_DIR: _, XDG_CONFIG_DIRS: others = '/etc/xdg', ...given } = deps.environment
   const environment = {
     ...given,
     XDG_CONFIG_DIRS: `${join(folder, 'xdg')}:${others}`,
@@ -74,7 +70,7 @@ export function writeRunFiles(parts: RunParts): RunFiles {
     ATELIER_RSESSION: rsession ?? '',
   }
   write('environment', exportLines(environment))
-  if (parts.folder !== undefined) write('first-start', exportLines(firstStart(parts.folder, parts)))
+  if (deps.folder !== undefined) write('first-start', exportLines(firstStart(deps.folder, deps)))
   const ephemeral = [...Object.keys(environment).filter(isShellName), ...SET_BY_RSTUDIO]
   const options = [
     // Atelier stops idle sessions itself, for all IDEs.
@@ -89,7 +85,7 @@ export function writeRunFiles(parts: RunParts): RunFiles {
 }
 
 /** Fills the configuration folder with links to the site's files, and adds our preferences to those of the site. */
-function writeConfig(config: string, terminal: string, { environment, log }: RunParts): void {
+function writeConfig(config: string, terminal: string, { environment, log }: RunDeps): void {
   const site = siteConfig(environment)
   const names = existsSync(site) ? readdirSync(site) : []
   for (const name of names.filter((each) => !OWN_CONFIG.includes(each))) {
@@ -121,7 +117,7 @@ function siteConfig({ RSTUDIO_CONFIG_DIR: named, XDG_CONFIG_DIRS: all = '' }: En
 }
 
 /** Returns the variables with which R opens the project in a folder, or else makes the folder its working directory. */
-function firstStart(folder: string, { home }: RunParts): Environment {
+function firstStart(folder: string, { home }: RunDeps): Environment {
   if (folder === home) return {}
   const project = readdirSync(folder)
     .toSorted()

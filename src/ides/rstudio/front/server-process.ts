@@ -5,21 +5,21 @@ import type { IncomingMessage } from 'node:http'
 import { constants, userInfo } from 'node:os'
 import { join } from 'node:path'
 import type { Duplex } from 'node:stream'
-import { type Backend, type BackendParts, checkSocketPath } from './backend.ts'
+import { type Backend, type BackendDeps, checkSocketPath } from './backend.ts'
 import { forward, tryConnect } from './forward.ts'
 import type { ServerSettings } from './protocol.ts'
 import { serverOptions } from './server-options.ts'
 
 /** Starts an RStudio Server for this session alone, on a private socket. It serves the pages and starts R. */
-export async function startServer(server: ServerSettings, parts: BackendParts): Promise<Backend> {
-  const { prefix, directory, state, stop, log } = parts
+export async function startServer(server: ServerSettings, deps: BackendDeps): Promise<Backend> {
+  const { prefix, directory, state, stop, log } = deps
   const { username: user } = userInfo()
   // A short name, because it is part of the paths of sockets.
   const data = join(directory, 'r')
   const socketPath = join(directory, 'rserver.sock')
   checkSocketPath(join(data, 'rstudio-rserver/session-server-rpc.socket'))
   checkSocketPath(join(data, 'rstudio-rsession', `${user}-d`))
-  const { folder, config, environment, rsession, sessionConfig } = parts.prepare(server.rsession)
+  const { folder, config, environment, rsession, sessionConfig } = deps.prepare(server.rsession)
   const write = (file: string, text: string) => writeFileSync(file, text, { mode: 0o600 })
   for (const each of [data, join(folder, 'database')]) mkdirSync(each, { mode: 0o700 })
   // With the same key, an open page stays signed in when the session starts again.

@@ -13,7 +13,7 @@ const USER_STATE = 'rstudio-server.json'
 /** What a session does not copy from RStudio's standard folder, because it belongs to R sessions that may still run. */
 const NOT_COPIED = [SHARED_LISTS, 'sessions', 'log']
 
-interface StateParts {
+interface StateDeps {
   readonly sessionId: string
   readonly home: string
   readonly environment: Environment
@@ -26,15 +26,15 @@ interface StateParts {
  */
 export class SessionState {
   readonly folder: string
-  readonly #parts: StateParts
+  readonly #deps: StateDeps
   /** RStudio's standard folder. Releases 0.1.0-early.1 and 0.1.0-early.2 kept the state of all sessions there. */
   readonly #standard: string
   readonly #run = randomBytes(8).toString('hex')
 
-  constructor(parts: StateParts) {
-    const { home, sessionId, environment } = parts
+  constructor(deps: StateDeps) {
+    const { home, sessionId, environment } = deps
     const data = environment['XDG_DATA_HOME'] || join(home, '.local/share')
-    this.#parts = parts
+    this.#deps = deps
     this.folder = join(home, STATES, sessionId)
     this.#standard = environment['RSTUDIO_DATA_HOME'] || join(data, 'rstudio')
   }
@@ -86,7 +86,7 @@ export class SessionState {
    * protection of terminals if a user turns their WebSockets on.
    */
   protectProject(): void {
-    const project = this.property('project')?.replace(/^~(?=\/)/, () => this.#parts.home)
+    const project = this.property('project')?.replace(/^~(?=\/)/, () => this.#deps.home)
     const context = contextIn(this.folder)
     if (!project?.startsWith('/') || context === undefined) return
     try {
@@ -103,7 +103,7 @@ export class SessionState {
     try {
       if (isFirst || suspended !== undefined) this.#takeOver(suspended)
     } catch (error) {
-      this.#parts.log(`RStudio cannot take over the state in ${this.#standard}: ${String(error)}`)
+      this.#deps.log(`RStudio cannot take over the state in ${this.#standard}: ${String(error)}`)
     }
     fs.mkdirSync(join(this.#standard, SHARED_LISTS), { recursive: true })
     fs.symlinkSync(join(this.#standard, SHARED_LISTS), join(this.folder, SHARED_LISTS))
@@ -119,7 +119,7 @@ export class SessionState {
    * a folder takes only its own, because R would continue in the folder of the saved one.
    */
   #suspendedToTake(opens: string): string | undefined {
-    const { home, sessionId } = this.#parts
+    const { home, sessionId } = this.#deps
     return rSessionsIn(this.#standard).find((session) => {
       const variables = readText(join(session, 'suspended-session-data/environment_vars')) ?? ''
       const isWanted = opens === home || variables.includes(sessionId)

@@ -23,7 +23,7 @@ interface Connection {
   expiry?: NodeJS.Timeout
 }
 
-interface ConnectionsParts {
+interface ConnectionsDeps {
   /** The session's private folder. */
   readonly directory: string
   readonly environment: NodeJS.ProcessEnv
@@ -33,12 +33,12 @@ interface ConnectionsParts {
 
 /** The SSH connections of a session. Nodes have checked the access of each WebSocket that arrives here. */
 export class Connections {
-  readonly #parts: ConnectionsParts
+  readonly #deps: ConnectionsDeps
   readonly #open = new Map<string, Connection>()
   readonly #sockets = new WebSocketServer({ noServer: true, ...SOCKET_OPTIONS })
 
-  constructor(parts: ConnectionsParts) {
-    this.#parts = parts
+  constructor(deps: ConnectionsDeps) {
+    this.#deps = deps
   }
 
   get ids(): readonly string[] {
@@ -91,8 +91,8 @@ export class Connections {
   }
 
   #start(id: string, given: { clientKey: string; hostKey: string; forwards: boolean }): Connection {
-    const { directory, onCount } = this.#parts
-    const environment = { ...this.#parts.environment, [CONNECTION_VARIABLE]: id }
+    const { directory, onCount } = this.#deps
+    const environment = { ...this.#deps.environment, [CONNECTION_VARIABLE]: id }
     const folder = join(directory, `ssh-${id}`)
     const { username: user, shell } = userInfo()
     // sshd would only say "Permission denied".

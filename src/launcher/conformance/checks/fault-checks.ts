@@ -3,7 +3,7 @@ import { PLUGIN_ERROR } from '../../service/plugin-error.ts'
 import { encodeFrame, MAX_MESSAGE_BYTES } from '../../service/frames.ts'
 import { REQUEST } from '../../service/protocol.ts'
 import { clusterInfoAnswer, jobsAnswer } from '../answers.ts'
-import type { Check, CheckParts } from '../check.ts'
+import type { Check, CheckDeps } from '../check.ts'
 import type { Conversation } from '../conversation.ts'
 import { answerOf, errorIn, expectError } from '../message.ts'
 import { expectOrder } from '../order.ts'
@@ -81,21 +81,21 @@ export const faultChecks: readonly Check[] = [
     name: 'malformed-json',
     behaviour: 'exits or responds if a message is not JSON',
     says: 'The plugin cannot recover from this. It may exit, but must not hang.',
-    async run(parts) {
+    async run(deps) {
       const body = Buffer.from('{"messageType": 3, "requestId": ')
       const frame = Buffer.alloc(4 + body.length)
       frame.writeUInt32BE(body.length)
       body.copy(frame, 4)
-      await expectEndOrLife(parts, frame, 'a message that is not JSON')
+      await expectEndOrLife(deps, frame, 'a message that is not JSON')
     },
   },
   {
     name: 'no-request',
     behaviour: 'exits or responds if a message is not a request',
     says: 'JSON without a message type or a request id is not a request. The plugin must not hang.',
-    async run(parts) {
+    async run(deps) {
       await expectEndOrLife(
-        parts,
+        deps,
         encodeFrame({ hello: 'world' }),
         'a message that is not a request',
       )
@@ -105,10 +105,10 @@ export const faultChecks: readonly Check[] = [
     name: 'oversized-frame',
     behaviour: 'exits or responds if a message is too long',
     says: 'A message has at most 5 MiB. The plugin must not wait for the rest of a longer one or allocate memory for it.',
-    async run(parts) {
+    async run(deps) {
       const header = Buffer.alloc(8)
       header.writeUInt32BE(MAX_MESSAGE_BYTES * 100)
-      await expectEndOrLife(parts, header, 'a message that is too long')
+      await expectEndOrLife(deps, header, 'a message that is too long')
     },
   },
   {
@@ -171,7 +171,7 @@ async function expectAlive(plugin: Conversation): Promise<void> {
 }
 
 /** Throws CheckFailure unless the plugin exits or responds to a later request after it gets these bytes. */
-async function expectEndOrLife({ bench }: CheckParts, bytes: Buffer, what: string): Promise<void> {
+async function expectEndOrLife({ bench }: CheckDeps, bytes: Buffer, what: string): Promise<void> {
   const plugin = await bench.bootstrapped(bench.newPlace())
   plugin.sendBytes(bytes)
   const user = { username: '*', requestUsername: '*' }

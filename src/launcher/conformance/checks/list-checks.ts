@@ -1,7 +1,7 @@
 import { PLUGIN_ERROR } from '../../service/plugin-error.ts'
 import { REQUEST } from '../../service/protocol.ts'
 import { jobsAnswer, someFieldsAnswer } from '../answers.ts'
-import type { Check, CheckParts } from '../check.ts'
+import type { Check, CheckDeps } from '../check.ts'
 import { answerOf, expectError } from '../message.ts'
 import { expect } from '../verdict.ts'
 
@@ -126,7 +126,7 @@ export const listChecks: readonly Check[] = [
   },
 ]
 
-async function list(jobs: CheckParts['jobs'], filter: object): Promise<string[]> {
+async function list(jobs: CheckDeps['jobs'], filter: object): Promise<string[]> {
   const answer = answerOf(await jobs.ask(REQUEST.get, '*', filter), jobsAnswer, 'a list of jobs')
   return answer.jobs.map(({ id }) => id)
 }

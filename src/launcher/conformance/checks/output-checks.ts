@@ -5,7 +5,7 @@ import { REQUEST } from '../../service/protocol.ts'
 import {
   expectCounting,
   outputStream,
-  type StreamParts,
+  type StreamDeps,
   untilComplete,
   wholeOutput,
 } from '../streams.ts'
@@ -179,8 +179,8 @@ export const outputChecks: readonly Check[] = [
 ]
 
 /** Returns one of the outputs of a job. Throws NotSupported if the plugin marks it as a mixture of both. */
-async function separateOutput(parts: StreamParts, id: string, outputType: 0 | 1): Promise<string> {
-  const stream = outputStream(parts, id, outputType)
+async function separateOutput(deps: StreamDeps, id: string, outputType: 0 | 1): Promise<string> {
+  const stream = outputStream(deps, id, outputType)
   const reported = await untilComplete(stream)
   const isMixed = reported.some((each) => each.output !== '' && each.outputType === 'mixed')
   if (isMixed) throw new NotSupported('The plugin does not separate the outputs of a job.')

@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { isFinalStatus } from '../../service/job.ts'
-import type { Check, CheckParts } from '../check.ts'
+import type { Check, CheckDeps } from '../check.ts'
 import type { Conversation } from '../conversation.ts'
 import { Jobs, LONG } from '../jobs.ts'
-import { type StreamParts, wholeOutput } from '../streams.ts'
+import { type StreamDeps, wholeOutput } from '../streams.ts'
 import { expect } from '../verdict.ts'
 
 /** How long the plugin is stopped while a job of one second ends, in ms. */
@@ -36,19 +36,19 @@ export const restartChecks: readonly Check[] = [
     name: 'restart',
     behaviour: 'still knows its jobs after a restart',
     says: 'A plugin must know all existing jobs before it responds to the bootstrap request. Jobs survive the plugin.',
-    run: (parts) => endAndStartAgain(parts, 'hang up'),
+    run: (deps) => endAndStartAgain(deps, 'hang up'),
   },
   {
     name: 'restart-terminated',
     behaviour: 'still knows its jobs after SIGTERM and a restart',
     says: 'Jobs survive the plugin.',
-    run: (parts) => endAndStartAgain(parts, 'SIGTERM'),
+    run: (deps) => endAndStartAgain(deps, 'SIGTERM'),
   },
   {
     name: 'restart-killed',
     behaviour: 'still knows its jobs after SIGKILL and a restart',
     says: 'Jobs survive the plugin, even if it is killed.',
-    run: (parts) => endAndStartAgain(parts, 'SIGKILL'),
+    run: (deps) => endAndStartAgain(deps, 'SIGKILL'),
   },
   {
     name: 'restart-output',
@@ -88,7 +88,7 @@ export const restartChecks: readonly Check[] = [
   },
 ]
 
-async function started(bench: CheckParts['bench'], place: string): Promise<StreamParts> {
+async function started(bench: CheckDeps['bench'], place: string): Promise<StreamDeps> {
   const plugin = await bench.bootstrapped(place)
   return { plugin, jobs: new Jobs({ bench, plugin }) }
 }
@@ -99,7 +99,7 @@ async function end(plugin: Conversation, ending: Ending): Promise<void> {
   await plugin.untilEnded('the exit of the plugin')
 }
 
-async function endAndStartAgain({ bench }: CheckParts, ending: Ending): Promise<void> {
+async function endAndStartAgain({ bench }: CheckDeps, ending: Ending): Promise<void> {
   const place = bench.newPlace()
   const first = await started(bench, place)
   const running = await first.jobs.running(LONG)

@@ -4,7 +4,7 @@ import { findAgent } from '../../agent/agent-client.ts'
 import { AGENT_TAG, isFinalStatus } from '../../service/job.ts'
 import { REQUEST } from '../../service/protocol.ts'
 import { jobsAnswer, networkAnswer } from '../answers.ts'
-import type { Check, CheckParts } from '../check.ts'
+import type { Check, CheckDeps } from '../check.ts'
 import { LONG } from '../jobs.ts'
 import { answerOf } from '../message.ts'
 import { wholeOutput } from '../streams.ts'
@@ -29,9 +29,9 @@ export const sessionChecks: readonly Check[] = [
     name: SESSION_CHECK,
     behaviour: 'runs the session agent where this server can connect to it',
     says: 'A session is a job with `exe`, `args`, `environment` and `tags`, at the addresses of response 7.',
-    async run(parts) {
+    async run(deps) {
       try {
-        await runSession(parts)
+        await runSession(deps)
       } catch (error) {
         throw error instanceof CheckFailure ? new NotSupported(error.message) : error
       }
@@ -40,8 +40,8 @@ export const sessionChecks: readonly Check[] = [
 ]
 
 /** Does what a node does with a session: submits it, finds it by its tag, connects to it and stops it. */
-async function runSession(parts: CheckParts): Promise<void> {
-  const { bench, jobs } = parts
+async function runSession(deps: CheckDeps): Promise<void> {
+  const { bench, jobs } = deps
   const key = randomBytes(32)
   const tag = `session:${bench.mark}`
   const { id } = await jobs.submit('', {
@@ -59,18 +59,18 @@ async function runSession(parts: CheckParts): Promise<void> {
     listed?.tags?.includes(tag) === true,
     'The plugin does not list jobs with their tags, by which Atelier finds its sessions.',
   )
-  await untilAgentAnswers(parts, id, key)
+  await untilAgentAnswers(deps, id, key)
   await jobs.control(id, 'stop')
   await jobs.final(id)
 }
 
-async function untilAgentAnswers(parts: CheckParts, id: string, key: Buffer): Promise<void> {
-  const { bench, jobs } = parts
+async function untilAgentAnswers(deps: CheckDeps, id: string, key: Buffer): Promise<void> {
+  const { bench, jobs } = deps
   let deadline = performance.now() + bench.timeout
   let hosts: readonly string[] = []
   while (performance.now() < deadline) {
     const { status } = await jobs.get(id)
-    if (isFinalStatus(status)) throw new CheckFailure(await whyEnded(parts, id))
+    if (isFinalStatus(status)) throw new CheckFailure(await whyEnded(deps, id))
     if (status === 'Running') {
       if (hosts.length === 0) deadline = performance.now() + bench.timeout
       const answer = await jobs.ask(REQUEST.network, id)
@@ -86,10 +86,10 @@ async function untilAgentAnswers(parts: CheckParts, id: string, key: Buffer): Pr
   )
 }
 
-async function whyEnded(parts: CheckParts, id: string): Promise<string> {
-  const { node, installation } = parts.bench.places
-  const { status, statusMessage = '' } = await parts.jobs.get(id)
-  const output = await wholeOutput(parts, id, 2).catch(() => '')
+async function whyEnded(deps: CheckDeps, id: string): Promise<string> {
+  const { node, installation } = deps.bench.places
+  const { status, statusMessage = '' } = await deps.jobs.get(id)
+  const output = await wholeOutput(deps, id, 2).catch(() => '')
   const said = output.trim().slice(-300) || statusMessage || status
   return `The session agent ended at once: “${said}” The job needs its arguments and environment unchanged, Node at ${node} and Atelier at ${installation}. Name other paths with --node-path and --installation-path.`
 }

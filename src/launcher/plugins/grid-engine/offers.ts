@@ -9,32 +9,32 @@ const MIB_PER_UNIT: Readonly<Record<string, number>> = { M: 1, G: 1024, T: 1024 
 /** The time limit of each queue in seconds; undefined if it has none. */
 type TimeLimits = ReadonlyMap<string, number | undefined>
 
-interface OffersParts {
+interface OffersDeps {
   readonly commands: Pick<Commands, 'ask'>
   readonly settings: PluginContext['settings']
 }
 
 /** Finds out what users can choose in the cluster. */
 export class Offers {
-  readonly #parts: OffersParts
+  readonly #deps: OffersDeps
   #known: { readonly at: number; readonly limits: TimeLimits } | undefined
 
-  constructor(parts: OffersParts) {
-    this.#parts = parts
+  constructor(deps: OffersDeps) {
+    this.#deps = deps
   }
 
   /** Returns the queues with their time limits. Throws if Grid Engine does not answer. */
   async timeLimits(): Promise<TimeLimits> {
     const at = performance.now()
     if (this.#known !== undefined && at - this.#known.at < KEEP_MS) return this.#known.limits
-    const limits = parseTimeLimits(await this.#parts.commands.ask(['qconf', '-sq', '*']))
+    const limits = parseTimeLimits(await this.#deps.commands.ask(['qconf', '-sq', '*']))
     this.#known = { at, limits }
     return limits
   }
 
   /** Describes the cluster for the dialogs of Atelier. Throws if Grid Engine does not answer. */
   async describe(): Promise<ClusterDescription> {
-    const { commands, settings } = this.#parts
+    const { commands, settings } = this.#deps
     const [limits, hosts] = await Promise.all([this.timeLimits(), commands.ask(['qhost', '-xml'])])
     const maxMemoryMib = largestMemory(hosts)
     const maxGpus = Number(settings.get('max-gpus')) || 0

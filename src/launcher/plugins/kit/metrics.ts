@@ -35,19 +35,19 @@ export class Latencies {
 
 /** Regularly reports the metrics of the plugin: its uptime, its memory, and how long jobs take to start. */
 export class Metrics {
-  readonly #parts
+  readonly #deps
   readonly #latencies = new Latencies()
   readonly #begin = performance.now()
   #timer: NodeJS.Timeout | undefined
 
   /** `interval` is the time between two reports in ms; 0 means never. */
-  constructor(parts: { answers: Answers; interval: number; log: Log }) {
-    this.#parts = parts
+  constructor(deps: { answers: Answers; interval: number; log: Log }) {
+    this.#deps = deps
   }
 
   start(): void {
-    if (this.#parts.interval === 0 || this.#timer !== undefined) return
-    this.#timer = setInterval(() => void this.#report(), this.#parts.interval).unref()
+    if (this.#deps.interval === 0 || this.#timer !== undefined) return
+    this.#timer = setInterval(() => void this.#report(), this.#deps.interval).unref()
   }
 
   stop(): void {
@@ -66,14 +66,14 @@ export class Metrics {
 
   async #report(): Promise<void> {
     try {
-      await this.#parts.answers.sendUnrequested({
+      await this.#deps.answers.sendUnrequested({
         messageType: RESPONSE.metrics,
         uptimeSeconds: Math.floor((performance.now() - this.#begin) / 1000),
         memoryUsageBytes: memoryUsage.rss(),
         clusterInteractionLatencySample: this.#latencies.drain(),
       })
     } catch (error) {
-      this.#parts.log.warn({ err: error }, 'Cannot report metrics')
+      this.#deps.log.warn({ err: error }, 'Cannot report metrics')
     }
   }
 }

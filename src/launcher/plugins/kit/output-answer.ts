@@ -58,10 +58,10 @@ export class OutputAnswer {
   readonly #waiting: (() => void)[] = []
 
   /** With `isPaced`, it waits for a slow Launcher. */
-  constructor(parts: { answers: Answers; requestId: number; isPaced: boolean }) {
-    this.#answers = parts.answers
-    this.#requestId = parts.requestId
-    this.#isPaced = parts.isPaced
+  constructor(deps: { answers: Answers; requestId: number; isPaced: boolean }) {
+    this.#answers = deps.answers
+    this.#requestId = deps.requestId
+    this.#isPaced = deps.isPaced
   }
 
   /** Aborted when the stream is closed. */

@@ -83,28 +83,28 @@ export async function servePlugin(options: ServerOptions, jobs: PluginJobs): Pro
   await new PluginServer({ ...options, jobs, answers, metrics }).run()
 }
 
-interface PluginServerParts extends ServerOptions {
+interface PluginServerDeps extends ServerOptions {
   readonly jobs: PluginJobs
   readonly answers: Answers
   readonly metrics: Metrics
 }
 
 class PluginServer {
-  readonly #parts: PluginServerParts
+  readonly #deps: PluginServerDeps
   readonly #statuses: StatusStream
   readonly #outputs: OutputStreams
   readonly #usages: UsageStreams
   readonly #running = new Set<Promise<void>>()
 
-  constructor(parts: PluginServerParts) {
-    this.#parts = parts
-    this.#statuses = new StatusStream(parts)
-    this.#outputs = new OutputStreams(parts.answers, parts.jobs.output)
-    this.#usages = new UsageStreams(parts.answers, parts.jobs.usage)
+  constructor(deps: PluginServerDeps) {
+    this.#deps = deps
+    this.#statuses = new StatusStream(deps)
+    this.#outputs = new OutputStreams(deps.answers, deps.jobs.output)
+    this.#usages = new UsageStreams(deps.answers, deps.jobs.usage)
   }
 
   async run(): Promise<void> {
-    const { stdin, jobs, metrics, maxMessageBytes: maximum = MAX_MESSAGE_BYTES } = this.#parts
+    const { stdin, jobs, metrics, maxMessageBytes: maximum = MAX_MESSAGE_BYTES } = this.#deps
     const decoder = new FrameDecoder({ maximum })
     const unlisten = jobs.listen((job) => {
       this.#track(this.#statuses.send(job))
@@ -135,12 +135,12 @@ class PluginServer {
     const requestId = requestIdOf(message)
     if (requestId === undefined) throw new ProtocolError('a message is not a valid request')
     const failure = invalidRequest(parsed.error.message)
-    this.#track(this.#parts.answers.fail(requestId, failure))
+    this.#track(this.#deps.answers.fail(requestId, failure))
   }
 
   /** Runs `work` in parallel to other requests. If it fails, `requestId` gets an error response. */
   #track(work: Promise<void>, requestId?: number): void {
-    const { answers, log } = this.#parts
+    const { answers, log } = this.#deps
     const done = work
       .catch((error: unknown) => {
         if (requestId === undefined) throw error
@@ -153,7 +153,7 @@ class PluginServer {
   }
 
   async #handle(request: Request): Promise<void> {
-    const { answers, jobs, metrics, pluginName } = this.#parts
+    const { answers, jobs, metrics, pluginName } = this.#deps
     const answer = (fields: Answer) => answers.send(request.requestId, fields)
     if (jobs.recall && 'jobId' in request && request.jobId !== '*') await jobs.recall(request)
     switch (request.messageType) {

@@ -24,7 +24,7 @@ const LINGER = { kept: 10_000, delivered: 60_000 }
 /** How many logs to read at the same time. */
 const LOGS_AT_ONCE = 4
 
-interface ChoresParts {
+interface ChoresDeps {
   readonly api: KubernetesApi
   readonly table: JobTable
   readonly objects: JobObjects
@@ -39,7 +39,7 @@ interface ChoresParts {
  * In the end only the Job is left, with the result and the end of the output.
  */
 export class Chores {
-  readonly #parts: ChoresParts
+  readonly #deps: ChoresDeps
   readonly #logs = new Semaphore({ atOnce: LOGS_AT_ONCE })
   /** The jobs that this Launcher has submitted. */
   readonly #own = new Set<string>()
@@ -47,8 +47,8 @@ export class Chores {
   readonly #busy = new Set<string>()
   #hasWarned = false
 
-  constructor(parts: ChoresParts) {
-    this.#parts = parts
+  constructor(deps: ChoresDeps) {
+    this.#deps = deps
   }
 
   /** Notes that this Launcher has submitted a job. */
@@ -71,7 +71,7 @@ export class Chores {
   async tidy(id: string): Promise<void> {
     if (this.#busy.has(id) || this.#next(id) === undefined) return
     this.#busy.add(id)
-    const { signal, log } = this.#parts
+    const { signal, log } = this.#deps
     try {
       for (let failures = 0; !signal.aborted;) {
         if (!this.#own.has(id)) {
@@ -99,7 +99,7 @@ export class Chores {
 
   /** Stops the sidecars of an ended job. A node stops all containers of a pod that is over its time limit, and keeps the pod with its logs. */
   async stopSidecars(known: KnownJob): Promise<void> {
-    const { api } = this.#parts
+    const { api } = this.#deps
     for (const { metadata, status } of remainingPods(known.pods)) {
       const hasEnded = status.containerStatuses.every(({ state }) => state.terminated)
       if (hasEnded || status.phase === 'Failed') continue
@@ -112,7 +112,7 @@ export class Chores {
   }
 
   #next(id: string): { readonly chore: Chore; readonly known: KnownJob } | undefined {
-    const { table } = this.#parts
+    const { table } = this.#deps
     const known = table.get(id)
     if (known === undefined) return undefined
     const volumeHolder = (user: string) => table.volumeHolder(user)
@@ -136,7 +136,7 @@ export class Chores {
   }
 
   async #storeState({ job, state, pods }: KnownJob): Promise<void> {
-    const { objects, submission } = this.#parts
+    const { objects, submission } = this.#deps
     const { name: id, annotations } = job.metadata
     const isEnded = isFinalStatus(state.status)
     if (!annotations[MARKS.started]) await submission.withdraw(id)
@@ -154,7 +154,7 @@ export class Chores {
   }
 
   async #findPod(id: string): Promise<void> {
-    const { objects, table } = this.#parts
+    const { objects, table } = this.#deps
     await objects.readPods(id)
     // Another Launcher may have stored the result and removed the pod.
     await objects.readJob(id)
@@ -163,14 +163,14 @@ export class Chores {
   }
 
   async #makeWay({ record, state }: KnownJob): Promise<void> {
-    const { objects, submission } = this.#parts
+    const { objects, submission } = this.#deps
     const statusMessage = 'A session or job needs your volume on another node.'
     await submission.withdraw(record.id)
     await objects.endJob(record.id, { ...state, status: 'Killed', statusMessage, since: '' })
   }
 
   async #close(id: string): Promise<void> {
-    const { api, objects, table } = this.#parts
+    const { api, objects, table } = this.#deps
     // Without this, a pod that has not been reported yet would count as one without output.
     await objects.readPods(id)
     const known = table.get(id)
@@ -196,7 +196,7 @@ export class Chores {
   }
 
   async #deleteService({ record }: KnownJob): Promise<void> {
-    const { api, log } = this.#parts
+    const { api, log } = this.#deps
     if (!isSession(record) && record.details.exposedPorts === undefined) return
     try {
       await api.delete(api.path('api/v1', 'services', record.id))
@@ -212,7 +212,7 @@ export class Chores {
   }
 
   async #removePods(known: KnownJob): Promise<void> {
-    const { api, objects, signal } = this.#parts
+    const { api, objects, signal } = this.#deps
     const isKept = keepsAll(known.job) || isSession(known.record)
     await delay(isKept ? LINGER.kept : LINGER.delivered, undefined, { signal })
     const now = this.#next(known.record.id)?.known

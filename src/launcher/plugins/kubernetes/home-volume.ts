@@ -5,7 +5,7 @@ import { isHelper, MARKS, simplifiedName, userLabels } from './labels.ts'
 import { apiObject } from './objects.ts'
 import type { HomeVolume, PodSettings } from './plugin-config.ts'
 
-interface VolumeParts {
+interface VolumeDeps {
   readonly account: Pick<Account, 'name'>
   readonly settings: Pick<PodSettings, 'home_volume'>
   /** The name of the Launcher cluster. */
@@ -22,10 +22,10 @@ export function claimName({ claim }: Pick<HomeVolume, 'claim'>, user: string): s
  * Creates the claim of a user, unless it exists or the settings ask for none. The claim has no owner, so Kubernetes never
  * deletes it with a job. Throws a PluginError if it cannot be used, and the errors of the API.
  */
-export async function provideHomeVolume(api: KubernetesApi, parts: VolumeParts): Promise<void> {
-  const { home_volume: volume } = parts.settings
+export async function provideHomeVolume(api: KubernetesApi, deps: VolumeDeps): Promise<void> {
+  const { home_volume: volume } = deps.settings
   if (!volume) return
-  const { name: user } = parts.account
+  const { name: user } = deps.account
   const name = claimName(volume, user)
   const path = (...names: string[]) => api.path('api/v1', 'persistentvolumeclaims', ...names)
   const read = () => api.get(path(name), apiObject)
@@ -33,7 +33,7 @@ export async function provideHomeVolume(api: KubernetesApi, parts: VolumeParts):
   const { metadata } = await read().catch(async (missing: unknown) => {
     if (!(missing instanceof ApiRefusal && missing.status === NOT_FOUND)) throw missing
     try {
-      return await api.create(path(), claimManifest(name, volume, parts), apiObject)
+      return await api.create(path(), claimManifest(name, volume, deps), apiObject)
     } catch (error) {
       if (error instanceof ApiRefusal && error.reason === 'AlreadyExists') return read()
       throw error
@@ -52,7 +52,7 @@ function unusable(why: string): PluginError {
   return invalidRequest(`The volume ${why}`)
 }
 
-function claimManifest(name: string, volume: HomeVolume, { account, cluster }: VolumeParts) {
+function claimManifest(name: string, volume: HomeVolume, { account, cluster }: VolumeDeps) {
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
@@ -78,7 +78,7 @@ export function volumePlacement({
   account,
   settings,
   record,
-}: VolumeParts & { readonly record: { readonly tags: readonly string[] } }) {
+}: VolumeDeps & { readonly record: { readonly tags: readonly string[] } }) {
   const { home_volume: volume } = settings
   if (volume?.access_mode !== 'ReadWriteOnce') return undefined
   const labels = { [MARKS.volume]: claimName(volume, account.name) }

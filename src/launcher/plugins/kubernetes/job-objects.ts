@@ -11,7 +11,7 @@ const RETRY_AFTER = 5_000
 /** The change for a Job that must have no pod. Unless it is suspended, it counts as running, and sites get alerts. */
 export const NO_PODS = { parallelism: 0, suspend: true }
 
-interface JobObjectsParts {
+interface JobObjectsDeps {
   readonly api: Pick<KubernetesApi, 'path' | 'get' | 'patch'>
   readonly table: JobTable
   /** Aborted when the plugin stops. */
@@ -20,21 +20,21 @@ interface JobObjectsParts {
 
 /** Reads and changes the objects of jobs, and enters each answer in the table. Methods throw the errors of the API. */
 export class JobObjects {
-  readonly #parts: JobObjectsParts
+  readonly #deps: JobObjectsDeps
 
-  constructor(parts: JobObjectsParts) {
-    this.#parts = parts
+  constructor(deps: JobObjectsDeps) {
+    this.#deps = deps
   }
 
   async readJob(id: string): Promise<ApiJob> {
-    const { api, table } = this.#parts
+    const { api, table } = this.#deps
     const job = await api.get(api.path('apis/batch/v1', 'jobs', id), apiJob)
     table.seeJob(job)
     return job
   }
 
   async readPods(id: string): Promise<void> {
-    const { api, table } = this.#parts
+    const { api, table } = this.#deps
     const query = { labelSelector: `${MARKS.id}=${id}` }
     const { items } = await api.get(api.path('api/v1', 'pods'), pageOf(apiPod), { query })
     if (items.some((pod) => this.#mayHideResult(pod))) await this.readJob(id)
@@ -43,7 +43,7 @@ export class JobObjects {
 
   /** Enters a pod that a watch has reported. Never throws. */
   async enterPod(pod: ApiPod, isGone?: true): Promise<void> {
-    const { table, signal } = this.#parts
+    const { table, signal } = this.#deps
     while (!signal.aborted && this.#mayHideResult(pod, isGone)) {
       try {
         await this.readJob(pod.metadata.labels[MARKS.id] ?? '')
@@ -57,7 +57,7 @@ export class JobObjects {
   }
 
   async changeJob(id: string, change: object): Promise<void> {
-    const { api, table } = this.#parts
+    const { api, table } = this.#deps
     table.seeJob(await api.patch(api.path('apis/batch/v1', 'jobs', id), change, apiJob))
   }
 
@@ -72,7 +72,7 @@ export class JobObjects {
    * removed the pod. So the Job must be read first, or the job would count as killed.
    */
   #mayHideResult({ metadata }: ApiPod, isGone = false): boolean {
-    const known = this.#parts.table.get(metadata.labels[MARKS.id] ?? '')
+    const known = this.#deps.table.get(metadata.labels[MARKS.id] ?? '')
     const isDeleted = isGone || Boolean(metadata.deletionTimestamp)
     return isDeleted && known !== undefined && !isFinalStatus(known.state.status)
   }

@@ -18,21 +18,21 @@ const SILENCE = 300_000
 /** The number of lines from which the end of a log is taken. */
 const TAIL_LINES = 1_000
 
-interface JobOutputParts {
+interface JobOutputDeps {
   readonly jobs: KubernetesJobs
   readonly api: KubernetesApi
 }
 
 /** Streams the output of jobs from the logs of Kubernetes, which do not separate standard output and error, or from what a Job has kept. */
 export class JobOutput implements OutputSource {
-  readonly #parts: JobOutputParts
+  readonly #deps: JobOutputDeps
 
-  constructor(parts: JobOutputParts) {
-    this.#parts = parts
+  constructor(deps: JobOutputDeps) {
+    this.#deps = deps
   }
 
   async send(request: RequestOf<6>, answer: OutputAnswer): Promise<void> {
-    const { jobs } = this.#parts
+    const { jobs } = this.#deps
     const job = jobs.find(request)
     if (request.tailBytes !== undefined) {
       await answer.send('mixed', await this.#tail(job, request.tailBytes))
@@ -81,7 +81,7 @@ export class JobOutput implements OutputSource {
 
   /** Returns what a job has kept of its output. Its pod may be gone before the changed Job is reported. */
   async #kept(id: string) {
-    const { jobs } = this.#parts
+    const { jobs } = this.#deps
     const { job } = jobs.find({ jobId: id, username: '*' })
     return keptOutputOf(job) ?? keptOutputOf((await jobs.reread(id))?.job ?? job)
   }
@@ -117,7 +117,7 @@ export class JobOutput implements OutputSource {
     query: Readonly<Record<string, boolean | number>>,
     signal?: AbortSignal,
   ): AsyncGenerator<Buffer> {
-    const { api } = this.#parts
+    const { api } = this.#deps
     const path = api.path('api/v1', 'pods', pod, 'log')
     const all = { container, ...query }
     return api.stream(path, { query: all, signal, silence: SILENCE })
@@ -126,7 +126,7 @@ export class JobOutput implements OutputSource {
   /** Waits until a job has started or ended, and returns it. Returns undefined if `signal` is aborted before that. */
   #started(id: string, signal: AbortSignal): Promise<KnownJob | undefined> {
     const find = () => {
-      const job = this.#parts.jobs.find({ jobId: id, username: '*' })
+      const job = this.#deps.jobs.find({ jobId: id, username: '*' })
       const hasStarted = startedPod([...job.pods.values()]) !== undefined
       return hasStarted || isFinalStatus(job.record.status) ? job : undefined
     }
@@ -137,7 +137,7 @@ export class JobOutput implements OutputSource {
   async #hasEnded(id: string, closed: AbortSignal): Promise<boolean> {
     const signal = AbortSignal.any([closed, AbortSignal.timeout(RETRY_AFTER)])
     const find = () => {
-      const { record } = this.#parts.jobs.find({ jobId: id, username: '*' })
+      const { record } = this.#deps.jobs.find({ jobId: id, username: '*' })
       return isFinalStatus(record.status) || undefined
     }
     return (await this.#when(find, signal)) ?? false
@@ -160,7 +160,7 @@ export class JobOutput implements OutputSource {
         signal.removeEventListener('abort', check)
         resolve(found)
       }
-      const unlisten = this.#parts.jobs.listen(check)
+      const unlisten = this.#deps.jobs.listen(check)
       signal.addEventListener('abort', check, { once: true })
       check()
     })

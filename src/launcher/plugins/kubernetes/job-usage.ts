@@ -9,7 +9,7 @@ import type { ReportUsage, UsageMeter } from '../kit/usage-streams.ts'
 
 const MB = 1_048_576
 
-interface JobUsageParts {
+interface JobUsageDeps {
   readonly jobs: KubernetesJobs
   readonly api: KubernetesApi
   /** The name of the Launcher cluster. */
@@ -21,11 +21,11 @@ interface JobUsageParts {
 
 /** Reads the resource usage of jobs from the metrics API, with one request for all jobs. */
 export class JobUsage implements UsageMeter {
-  readonly #parts: JobUsageParts
+  readonly #deps: JobUsageDeps
   #timer: NodeJS.Timeout | undefined
 
-  constructor(parts: JobUsageParts) {
-    this.#parts = parts
+  constructor(deps: JobUsageDeps) {
+    this.#deps = deps
   }
 
   async start(_id: string, report: ReportUsage): Promise<void> {
@@ -36,7 +36,7 @@ export class JobUsage implements UsageMeter {
       const message = 'The resource usage is not available, because the cluster has no metrics API.'
       throw new PluginError(PLUGIN_ERROR.notSupported, message, { cause: error })
     }
-    this.#timer ??= setInterval(() => void this.#send(report), this.#parts.interval).unref()
+    this.#timer ??= setInterval(() => void this.#send(report), this.#deps.interval).unref()
     await this.#send(report)
   }
 
@@ -46,7 +46,7 @@ export class JobUsage implements UsageMeter {
   }
 
   async #send(report: ReportUsage): Promise<void> {
-    const { jobs, log } = this.#parts
+    const { jobs, log } = this.#deps
     try {
       const measured = await this.#read()
       for (const job of jobs.requested({ jobId: '*', username: '*' })) {
@@ -60,7 +60,7 @@ export class JobUsage implements UsageMeter {
 
   /** Returns the usage of each job by its id. */
   async #read() {
-    const { api, cluster } = this.#parts
+    const { api, cluster } = this.#deps
     const query = { labelSelector: selectorOf(cluster) }
     const path = api.path('apis/metrics.k8s.io/v1beta1', 'pods')
     const { items } = await api.get(path, pageOf(podMetrics), { query })

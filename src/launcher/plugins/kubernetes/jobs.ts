@@ -21,12 +21,12 @@ import {
   isConflict,
   isReleased,
   Submission,
-  type SubmissionParts,
+  type SubmissionDeps,
 } from './submission.ts'
 import { signalPod } from './pod-signals.ts'
 import { Watched } from './watched.ts'
 
-interface KubernetesJobsParts extends Omit<SubmissionParts, 'volumeHolder'> {
+interface KubernetesJobsDeps extends Omit<SubmissionDeps, 'volumeHolder'> {
   readonly log: Log
   /** After how many seconds Kubernetes ends each watch. */
   readonly watchSeconds: number
@@ -43,7 +43,7 @@ const UNREAD = 600_000
  * of them is needed for a job to run.
  */
 export class KubernetesJobs {
-  readonly #parts: KubernetesJobsParts
+  readonly #deps: KubernetesJobsDeps
   readonly #table: JobTable
   readonly #submission: Submission
   readonly #watches: readonly { start(): Promise<void>; stop(): void }[]
@@ -52,16 +52,16 @@ export class KubernetesJobs {
   readonly #chores: Chores
   #expiries: NodeJS.Timeout | undefined
 
-  constructor(parts: KubernetesJobsParts) {
-    const { api, log, cluster, watchSeconds: seconds } = parts
+  constructor(deps: KubernetesJobsDeps) {
+    const { api, log, cluster, watchSeconds: seconds } = deps
     const table = new JobTable({ log })
     const common = { api, log, seconds }
     const ours = { ...common, labelSelector: selectorOf(cluster) }
-    this.#parts = parts
+    this.#deps = deps
     this.#table = table
     const { signal } = this.#stopping
     const submission = new Submission({
-      ...parts,
+      ...deps,
       volumeHolder: (user) => table.volumeHolder(user),
     })
     const objects = new JobObjects({ api, table, signal })
@@ -125,10 +125,10 @@ export class KubernetesJobs {
   /** Looks for a job that another Launcher may have submitted just now. Never throws. */
   async recall({ jobId }: JobRequest): Promise<void> {
     if (this.#table.get(jobId) !== undefined || !/^atelier-[a-z0-9]{20}$/.test(jobId)) return
-    const { api } = this.#parts
+    const { api } = this.#deps
     try {
       const job = await api.get(api.path('apis/batch/v1', 'jobs', jobId), apiJob)
-      if (job.metadata.labels[MARKS.cluster] !== this.#parts.cluster) return
+      if (job.metadata.labels[MARKS.cluster] !== this.#deps.cluster) return
       await this.#objects.readPods(jobId)
       this.#table.seeJob(job)
     } catch {
@@ -172,7 +172,7 @@ export class KubernetesJobs {
 
   /** Returns the addresses of a running job: that of its pod, and of its Service if it has one. Throws a PluginError. */
   async addresses(request: JobRequest): Promise<readonly string[]> {
-    const { api } = this.#parts
+    const { api } = this.#deps
     const { record, pods } = this.find(request)
     requireRunning(record)
     const pod = startedPod([...pods.values()])?.pod.status.podIP
@@ -206,7 +206,7 @@ export class KubernetesJobs {
 
   /** Sends a signal to the program of a job. If that is impossible, the node of the job does it, which knows no details. */
   async #end({ record, pods }: KnownJob, how: 'stop' | 'kill'): Promise<void> {
-    const { api } = this.#parts
+    const { api } = this.#deps
     const metadata = startedPod([...pods.values()])?.pod.metadata
     if (metadata === undefined) throw wrongState(record.status, how)
     const { name, uid } = metadata
@@ -254,7 +254,7 @@ export class KubernetesJobs {
 
   /** Reads earlier events with this reason, because the watch reports only new ones. */
   async #readEvents(reason: string): Promise<void> {
-    const { api } = this.#parts
+    const { api } = this.#deps
     const query = { fieldSelector: `reason=${reason}` }
     const path = api.path('api/v1', 'events')
     const page = await api.get(path, pageOf(apiEvent), { query }).catch(() => undefined)
@@ -263,7 +263,7 @@ export class KubernetesJobs {
 
   async #expire(): Promise<void> {
     this.#table.clean()
-    const oldest = Date.now() - this.#parts.expiryMs()
+    const oldest = Date.now() - this.#deps.expiryMs()
     for (const known of this.#table.all()) {
       const { job, record } = known
       if (isFinalStatus(record.status) && Date.parse(record.lastUpdateTime) < Date.now() - UNREAD) {
@@ -276,7 +276,7 @@ export class KubernetesJobs {
       this.#table.forget(record.id)
       this.#chores.forget(record.id)
       await this.#submission.remove(record.id).catch((error: unknown) => {
-        this.#parts.log.debug({ err: error, job: record.id }, 'Cannot remove an old job')
+        this.#deps.log.debug({ err: error, job: record.id }, 'Cannot remove an old job')
       })
     }
   }

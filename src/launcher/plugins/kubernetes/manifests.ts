@@ -8,10 +8,10 @@ import type { ApiPod } from './objects.ts'
 import type { KubernetesConfig, PodSettings } from './plugin-config.ts'
 import { podMounts } from './pod-mounts.ts'
 import { CONTAINER, patched, withInitDefaults } from './pod-patch.ts'
-import { dollars, INPUT_KEY, isSession, podProgram, type ProgramParts } from './pod-program.ts'
+import { dollars, INPUT_KEY, isSession, podProgram, type ProgramDeps } from './pod-program.ts'
 import { homeWarning } from './user-mounts.ts'
 
-export interface JobParts extends ProgramParts {
+export interface JobDeps extends ProgramDeps {
   readonly record: JobRecord
   readonly choices: Choices
   readonly config: KubernetesConfig
@@ -28,19 +28,19 @@ export interface JobParts extends ProgramParts {
 }
 
 /** Returns the metadata of an object that Kubernetes removes together with the job. */
-function ownedBy(parts: Pick<JobParts, 'record' | 'cluster'>, uid: string) {
-  const { id: name } = parts.record
+function ownedBy(deps: Pick<JobDeps, 'record' | 'cluster'>, uid: string) {
+  const { id: name } = deps.record
   const owner = { apiVersion: 'batch/v1', kind: 'Job', name, uid }
-  return { name, labels: labelsOf(parts), ownerReferences: [owner] }
+  return { name, labels: labelsOf(deps), ownerReferences: [owner] }
 }
 
 /**
  * Returns the Job. It has no pod until `parallelism` becomes 1, so that its Secret exists before its pod, and a submission
  * that breaks off runs nothing.
  */
-export function jobManifest(parts: JobParts): object {
-  const { id, name, user, uid, tags, details, submissionTime, ...others } = parts.record
-  const { cpus, memoryMib } = parts.choices
+export function jobManifest(deps: JobDeps): object {
+  const { id, name, user, uid, tags, details, submissionTime, ...others } = deps.record
+  const { cpus, memoryMib } = deps.choices
   // With the defaults, so that users see what they have.
   const given = Object.entries({ cpuCount: cpus, memory: memoryMib })
     .filter(
@@ -56,7 +56,7 @@ export function jobManifest(parts: JobParts): object {
     kind: 'Job',
     metadata: {
       name: id,
-      labels: labelsOf(parts),
+      labels: labelsOf(deps),
       annotations: { [MARKS.record]: JSON.stringify(record) },
     },
     spec: {
@@ -65,28 +65,28 @@ export function jobManifest(parts: JobParts): object {
       backoffLimit: 0,
       // Kubernetes 1.29 and newer then do not replace a deleted pod. Older versions ignore this.
       podReplacementPolicy: 'Failed',
-      ttlSecondsAfterFinished: parts.expirySeconds,
-      template: withInitDefaults(patched(podTemplate(parts), parts.settings.patch ?? {})),
+      ttlSecondsAfterFinished: deps.expirySeconds,
+      template: withInitDefaults(patched(podTemplate(deps), deps.settings.patch ?? {})),
     },
   }
 }
 
-function podTemplate(parts: JobParts) {
-  const { record, account, choices, settings, config } = parts
+function podTemplate(deps: JobDeps) {
+  const { record, account, choices, settings, config } = deps
   const queue = choices.queue === null ? undefined : config.queues[choices.queue]
   const gpu = gpuPlacement(choices, config)
-  const volume = volumePlacement(parts)
-  const mounts = podMounts(parts)
+  const volume = volumePlacement(deps)
+  const mounts = podMounts(deps)
   const isAccount = settings.run_as !== 'image'
   const warning = homeWarning(settings, account)
   const forHelper = isHelper(record)
-  const isConfined = isAccount || parts.isRestricted
+  const isConfined = isAccount || deps.isRestricted
   const { program, variables, annotations, volumes, volumeMounts, initContainers } =
-    podProgram(parts)
+    podProgram(deps)
   return {
     metadata: {
       labels: {
-        ...labelsOf(parts),
+        ...labelsOf(deps),
         ...volume?.labels,
         ...(forHelper && { [MARKS.helper]: 'true' }),
       },
@@ -110,9 +110,9 @@ function podTemplate(parts: JobParts) {
       imagePullSecrets: (settings.pull_secrets ?? []).map((name) => ({ name })),
       nodeSelector: { ...settings.node_selector, ...queue?.node_selector, ...gpu?.node_selector },
       tolerations: [...STAYS, ...[settings, queue, gpu].flatMap((each) => each?.tolerations ?? [])],
-      ...(parts.beside && {
-        nodeSelector: parts.beside.nodeSelector,
-        tolerations: parts.beside.tolerations,
+      ...(deps.beside && {
+        nodeSelector: deps.beside.nodeSelector,
+        tolerations: deps.beside.tolerations,
       }),
       ...(volume && { affinity: volume.affinity }),
       securityContext: {
@@ -120,7 +120,7 @@ function podTemplate(parts: JobParts) {
         ...(isAccount && {
           runAsUser: account.uid,
           runAsGroup: account.gid,
-          supplementalGroups: parts.groups.map(({ gid }) => gid),
+          supplementalGroups: deps.groups.map(({ gid }) => gid),
         }),
         ...mounts.securityContext,
       },
@@ -134,7 +134,7 @@ function podTemplate(parts: JobParts) {
           // The start script changes to the job's directory. Kubernetes would create a missing one, which would hide that the
           // home of a session is missing.
           workingDir: isSession(record) ? '/' : account.home,
-          env: [...variables, ...siteVariables(parts), ...secretVariables(parts)],
+          env: [...variables, ...siteVariables(deps), ...secretVariables(deps)],
           resources: resourcesOf(choices, settings, gpu?.resource),
           ...(isConfined && {
             securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
@@ -169,9 +169,9 @@ function resourcesOf(choices: Choices, settings: PodSettings, gpuResource: strin
 }
 
 /** Returns the administrator's variables, except for those that the job sets itself. */
-function siteVariables(parts: JobParts) {
-  const own = new Set(environmentOf(parts).map(({ name }) => name))
-  return Object.entries(parts.settings.variables ?? {})
+function siteVariables(deps: JobDeps) {
+  const own = new Set(environmentOf(deps).map(({ name }) => name))
+  return Object.entries(deps.settings.variables ?? {})
     .filter(([name]) => !own.has(name))
     .map(([name, value]) =>
       typeof value === 'string'
@@ -183,12 +183,12 @@ function siteVariables(parts: JobParts) {
 const VARIABLE_KEY = 'variable-'
 
 /** Returns the variables of the container that come from the job's Secret. */
-function secretVariables(parts: JobParts) {
-  return environmentOf(parts).map(({ name }) => ({
+function secretVariables(deps: JobDeps) {
+  return environmentOf(deps).map(({ name }) => ({
     name,
     valueFrom: {
       secretKeyRef: {
-        name: parts.record.id,
+        name: deps.record.id,
         key: `${VARIABLE_KEY}${name}`,
         // The Secret may come from another node, whose submission has other variables.
         optional: name !== JOB_ID_VARIABLE,
@@ -197,7 +197,7 @@ function secretVariables(parts: JobParts) {
   }))
 }
 
-function environmentOf({ submitted, account, record, sharesUid }: JobParts) {
+function environmentOf({ submitted, account, record, sharesUid }: JobDeps) {
   const { home, name, shell } = account
   const login = {
     HOME: home,
@@ -217,28 +217,28 @@ function environmentOf({ submitted, account, record, sharesUid }: JobParts) {
  * the program has started, so that a pod which replaces the first one cannot start. It must not be immutable, because nodes
  * keep a copy of immutable Secrets after their deletion.
  */
-export function secretManifest(parts: JobParts, uid: string): object {
-  const values = environmentOf(parts).map(({ name, value }) => [`${VARIABLE_KEY}${name}`, value])
-  const { stdin } = parts.submitted
+export function secretManifest(deps: JobDeps, uid: string): object {
+  const values = environmentOf(deps).map(({ name, value }) => [`${VARIABLE_KEY}${name}`, value])
+  const { stdin } = deps.submitted
   const all = [...values, ...(stdin === '' ? [] : [[INPUT_KEY, stdin]])]
   const encoded = all.map(([key, value = '']) => [key, Buffer.from(value).toString('base64')])
   return {
     apiVersion: 'v1',
     kind: 'Secret',
-    metadata: ownedBy(parts, uid),
+    metadata: ownedBy(deps, uid),
     type: 'Opaque',
     data: Object.fromEntries(encoded),
   }
 }
 
 /** Returns the Service by which the nodes of Atelier reach a pod on these ports. */
-export function serviceManifest(parts: JobParts, uid: string, ports: readonly number[]): object {
+export function serviceManifest(deps: JobDeps, uid: string, ports: readonly number[]): object {
   return {
     apiVersion: 'v1',
     kind: 'Service',
-    metadata: ownedBy(parts, uid),
+    metadata: ownedBy(deps, uid),
     spec: {
-      selector: { [MARKS.id]: parts.record.id },
+      selector: { [MARKS.id]: deps.record.id },
       // Kubernetes calls a pod not ready if it does not hear from the node, but its session still answers.
       publishNotReadyAddresses: true,
       ports: ports.map((port) => ({

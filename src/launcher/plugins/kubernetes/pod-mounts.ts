@@ -3,7 +3,7 @@ import { programText } from '../../../system/program-text.ts'
 import type { Choices } from './choices.ts'
 import { isHelper } from './labels.ts'
 import { patchedVolumes } from './pod-patch.ts'
-import { dollars, isSession, type ProgramParts } from './pod-program.ts'
+import { dollars, isSession, type ProgramDeps } from './pod-program.ts'
 import { forUser, homeMount, mountsOf, type PodMount } from './user-mounts.ts'
 
 const MAKE_HOME = programText(new URL('make-home.sh', import.meta.url))
@@ -13,14 +13,14 @@ const SHARED_MEMORY_MIB = 1024
 /** Where the init container sees the whole volume of the homes. */
 const HOMES = '/run/atelier-homes'
 
-interface MountParts extends ProgramParts {
+interface MountDeps extends ProgramDeps {
   readonly choices: Pick<Choices, 'image' | 'memoryMib'>
   readonly isRestricted: boolean
 }
 
 /** Returns the parts of a pod that provide the administrator's mounts, the home directory and /dev/shm. */
-export function podMounts(parts: MountParts) {
-  const { account, settings, config, submitted, choices } = parts
+export function podMounts(deps: MountDeps) {
+  const { account, settings, config, submitted, choices } = deps
   const { mount: programs } = config.programs
   const mounts = [
     // Uploads must not go to a directory that no session sees, and that ends with the helper.
@@ -35,7 +35,7 @@ export function podMounts(parts: MountParts) {
   const sizeLimit = `${settings.shared_memory_mib ?? choices.memoryMib ?? SHARED_MEMORY_MIB}Mi`
   const hasOwn = mounts.some(({ path }) => path === SHARED_MEMORY)
   const shared = hasOwn ? [] : [{ name: 'shared-memory' }]
-  const { fsGroup, creation } = homeSetup(parts, mounts, volumes)
+  const { fsGroup, creation } = homeSetup(deps, mounts, volumes)
   return {
     volumes: [
       ...volumes,
@@ -45,7 +45,7 @@ export function podMounts(parts: MountParts) {
       ...mounts.map(placeOf),
       ...shared.map((each) => ({ ...each, mountPath: SHARED_MEMORY })),
     ],
-    initContainers: creation ? [homeContainer(parts, creation, placeOf(creation))] : [],
+    initContainers: creation ? [homeContainer(deps, creation, placeOf(creation))] : [],
     securityContext:
       fsGroup === undefined ? {} : { fsGroup, fsGroupChangePolicy: 'OnRootMismatch' },
   }
@@ -84,7 +84,7 @@ function volumesOf(mounts: readonly PodMount[]) {
 
 /** Decides how the user gets a writable home: by the group of the pod's volumes, or by an init container for a mount. */
 function homeSetup(
-  { account, settings, config, isRestricted }: MountParts,
+  { account, settings, config, isRestricted }: MountDeps,
   mounts: readonly PodMount[],
   volumes: readonly object[],
 ): { readonly fsGroup?: number; readonly creation?: PodMount } {
@@ -106,7 +106,7 @@ function isWritableClaim(volume: object): boolean {
 
 /** Returns the init container that creates the home directory of a user who has none. */
 function homeContainer(
-  { account, config, isRestricted }: MountParts,
+  { account, config, isRestricted }: MountDeps,
   mount: PodMount,
   place: { readonly name: string },
 ) {

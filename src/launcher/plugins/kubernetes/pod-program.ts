@@ -12,7 +12,7 @@ import { createsHome, homeWarning } from './user-mounts.ts'
 import type { Group } from './user-groups.ts'
 
 /** What decides which program a pod runs, and which files the program sees. */
-export interface ProgramParts {
+export interface ProgramDeps {
   readonly record: Pick<JobRecord, 'id'>
   readonly submitted: SubmittedJob
   readonly account: Account
@@ -29,25 +29,25 @@ const INPUT = '/run/atelier-input'
 const START_POD = programText(new URL('start-pod.sh', import.meta.url))
 
 /** Returns the command of a job as a part of its container, with the parts of the pod that provide its files. */
-export function podProgram(parts: ProgramParts) {
-  const { record, submitted, settings } = parts
-  const files = settings.run_as === 'image' ? [] : accountFiles(parts)
+export function podProgram(deps: ProgramDeps) {
+  const { record, submitted, settings } = deps
+  const files = settings.run_as === 'image' ? [] : accountFiles(deps)
   const hasInput = submitted.stdin !== ''
   const items = [{ key: INPUT_KEY, path: 'stdin' }]
   const input = { name: 'input', secret: { secretName: record.id, optional: true, items } }
-  const usesEntrypoint = hasEntrypoint(parts)
+  const usesEntrypoint = hasEntrypoint(deps)
   return {
     // Without a command, Kubernetes passes the arguments to the entrypoint of the image.
-    program: usesEntrypoint ? { args: commandOf(parts) } : { command: commandOf(parts) },
+    program: usesEntrypoint ? { args: commandOf(deps) } : { command: commandOf(deps) },
     variables: usesEntrypoint ? ENTRYPOINT_VARIABLES : [],
     annotations: Object.fromEntries(files.map(({ mark, text }) => [mark, text])),
     volumes: [
-      ...(bringsPrograms(parts) ? [{ name: 'programs', emptyDir: {} }] : []),
+      ...(bringsPrograms(deps) ? [{ name: 'programs', emptyDir: {} }] : []),
       ...(hasInput ? [input] : []),
       ...(files.length > 0 ? [filesVolume(files)] : []),
     ],
     volumeMounts: [
-      ...(bringsPrograms(parts) ? [{ name: 'programs', mountPath: PROGRAMS }] : []),
+      ...(bringsPrograms(deps) ? [{ name: 'programs', mountPath: PROGRAMS }] : []),
       ...(hasInput ? [{ name: 'input', mountPath: INPUT, readOnly: true }] : []),
       ...files.map(({ path, name }) => ({
         name: 'account',
@@ -56,7 +56,7 @@ export function podProgram(parts: ProgramParts) {
         readOnly: true,
       })),
     ],
-    initContainers: bringsPrograms(parts) ? [programsContainer(parts)] : [],
+    initContainers: bringsPrograms(deps) ? [programsContainer(deps)] : [],
   }
 }
 
@@ -69,18 +69,18 @@ const ENTRYPOINT_VARIABLES = ['TINI_SUBREAPER', 'JUPYTER_DOCKER_STACKS_QUIET'].m
 }))
 
 /** Returns whether the image's entrypoint runs its arguments. Kubernetes cannot tell, and many start a server instead. */
-function hasEntrypoint({ settings, choices }: ProgramParts): boolean {
+function hasEntrypoint({ settings, choices }: ProgramDeps): boolean {
   return (settings.entrypoint_images ?? ENTRYPOINT_IMAGES).some((pattern) => {
     const texts = pattern.split('*').map((text) => text.replaceAll(/\W/g, '\\$&'))
     return new RegExp(`^${texts.join('.*')}$`).test(choices.image)
   })
 }
 
-function commandOf(parts: ProgramParts): readonly string[] {
-  const { submitted } = parts
+function commandOf(deps: ProgramDeps): readonly string[] {
+  const { submitted } = deps
   const { exe, args } = submittedProgram(submitted)
-  const inserted = isSession(submitted) ? [exe, ...args].map(placesOf(parts)) : [exe, ...args]
-  return ['/bin/sh', '-c', startScript(parts), 'job', ...inserted].map(dollars)
+  const inserted = isSession(submitted) ? [exe, ...args].map(placesOf(deps)) : [exe, ...args]
+  return ['/bin/sh', '-c', startScript(deps), 'job', ...inserted].map(dollars)
 }
 
 /** What to do about a home that its user cannot write, on a shared volume and on the user's own one. */
@@ -90,8 +90,8 @@ const VOLUME_ADVICE =
   'Beside another writable claim, Atelier needs root to give you your volume. Ask an administrator to set spec.securityContext.fsGroup in the patch of the pods.'
 
 /** Returns the script that starts the program in its arguments. It has the names of variables, but not their values. */
-function startScript(parts: ProgramParts): string {
-  const { submitted, account, settings, choices } = parts
+function startScript(deps: ProgramDeps): string {
+  const { submitted, account, settings, choices } = deps
   // A home that the settings make read-only has its warning.
   const mustWrite =
     isSession(submitted) && !isHelper(submitted) && homeWarning(settings, account) === undefined
@@ -99,7 +99,7 @@ function startScript(parts: ProgramParts): string {
   return withValues(START_POD, {
     GIVEN_DIRECTORY: submitted.workingDirectory || account.home,
     GIVEN_IMAGE: choices.image,
-    GIVEN_NODE: isSession(submitted) ? placesOf(parts)(NODE_PROGRAM) : '',
+    GIVEN_NODE: isSession(submitted) ? placesOf(deps)(NODE_PROGRAM) : '',
     GIVEN_NEW_HOME: createsHome(settings, account) ? account.home : '',
     GIVEN_WRITABLE: mustWrite ? account.home : '',
     GIVEN_ADVICE: settings.home_volume ? VOLUME_ADVICE : SHARED_ADVICE,
@@ -117,14 +117,14 @@ export function isSession({ tags }: Pick<SubmittedJob, 'tags'>): boolean {
 /** Where an init container puts the programs for sessions. */
 const PROGRAMS = '/run/atelier'
 
-function bringsPrograms({ submitted, config }: ProgramParts): boolean {
+function bringsPrograms({ submitted, config }: ProgramDeps): boolean {
   return isSession(submitted) && config.programs.image !== undefined
 }
 
 /** Returns a function that replaces the places of Node and Atelier in the command of a session. */
-function placesOf(parts: ProgramParts): (word: string) => string {
-  const { node, directory } = parts.config.programs
-  const places = bringsPrograms(parts)
+function placesOf(deps: ProgramDeps): (word: string) => string {
+  const { node, directory } = deps.config.programs
+  const places = bringsPrograms(deps)
     ? { node: `${PROGRAMS}/node`, directory: PROGRAMS }
     : { node, directory }
   return (word) => {
@@ -135,7 +135,7 @@ function placesOf(parts: ProgramParts): (word: string) => string {
 }
 
 /** Returns the init container that copies Node and Atelier, without its pages, into the pod. */
-function programsContainer({ config: { programs } }: ProgramParts) {
+function programsContainer({ config: { programs } }: ProgramDeps) {
   const script = [
     'cp "$1" "$3/node" && mkdir -p "$3/dist" && cp -r "$2/dist/src" "$3/dist/" && cp "$2/package.json" "$3/"',
     // The image of release 0.3.0 has no runtime.
@@ -163,15 +163,15 @@ interface AccountFile {
 }
 
 /** Returns the files by which programs in the container know the names of the account and its groups. */
-function accountFiles(parts: ProgramParts): readonly AccountFile[] {
-  const { account, groups } = parts
+function accountFiles(deps: ProgramDeps): readonly AccountFile[] {
+  const { account, groups } = deps
   const { name, uid, gid, home } = account
   const passwd = [
     'root:x:0:0:root:/root:/bin/sh',
     // sshd refuses an account whose shell the image lacks. SHELL has the user's own.
     `${name}:x:${uid}:${gid}::${home}:/bin/sh`,
     // The entrypoint of the Jupyter Docker Stacks exits if their own account is missing.
-    ...(hasEntrypoint(parts) ? ['jovyan:x:1000:100::/home/jovyan:/bin/bash'] : []),
+    ...(hasEntrypoint(deps) ? ['jovyan:x:1000:100::/home/jovyan:/bin/bash'] : []),
     'nobody:x:65534:65534:nobody:/nonexistent:/usr/sbin/nologin',
   ]
   const own = groups.filter((group) => group.gid !== 0)

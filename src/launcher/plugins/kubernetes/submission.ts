@@ -11,7 +11,7 @@ import { readChoices } from './choices.ts'
 import { provideHomeVolume } from './home-volume.ts'
 import { withHelperSize } from './helper-size.ts'
 import { isHelper, MARKS } from './labels.ts'
-import { type JobParts, jobManifest, secretManifest, serviceManifest } from './manifests.ts'
+import { type JobDeps, jobManifest, secretManifest, serviceManifest } from './manifests.ts'
 import { type ApiJob, apiJob, apiObject, type ApiPod } from './objects.ts'
 import { type KubernetesConfig, settingsFor } from './plugin-config.ts'
 import { userGroups } from './user-groups.ts'
@@ -31,7 +31,7 @@ const AT_ONCE = 8
 /** Seconds after which Kubernetes itself removes an ended job, beyond the time for which we list it. */
 const SPARE_SECONDS = 86_400
 
-export interface SubmissionParts {
+export interface SubmissionDeps {
   readonly api: KubernetesApi
   readonly accounts: Pick<JobAccounts, 'find'>
   /** The name of the Launcher cluster. */
@@ -57,13 +57,13 @@ export function idOf({ user, tags }: Pick<SubmittedJob, 'user' | 'tags'>): strin
  * submission that broke off.
  */
 export class Submission {
-  readonly #parts: SubmissionParts
+  readonly #deps: SubmissionDeps
   readonly #places = new Semaphore({ atOnce: AT_ONCE })
   /** The submissions that have not ended, by the id of their job. */
   readonly #pending = new Map<string, Promise<ApiJob>>()
 
-  constructor(parts: SubmissionParts) {
-    this.#parts = parts
+  constructor(deps: SubmissionDeps) {
+    this.#deps = deps
   }
 
   /** Submits a job and returns it. Throws a PluginError with a message for the user. */
@@ -83,11 +83,11 @@ export class Submission {
 
   async #submit(id: string, submitted: SubmittedJob): Promise<ApiJob> {
     try {
-      const parts = await this.#partsOf(id, submitted)
-      await provideHomeVolume(this.#parts.api, parts)
-      const job = await this.#createOrFind(parts)
+      const deps = await this.#depsFor(id, submitted)
+      await provideHomeVolume(this.#deps.api, deps)
+      const job = await this.#createOrFind(deps)
       if (isReleased(job)) return job
-      await this.#complete(parts, job)
+      await this.#complete(deps, job)
       return await this.#release(job)
     } catch (error) {
       if (error instanceof ApiRefusal) {
@@ -97,9 +97,9 @@ export class Submission {
     }
   }
 
-  async #partsOf(id: string, asked: SubmittedJob): Promise<JobParts> {
-    const { accounts, cluster, expiryMs } = this.#parts
-    const config = this.#parts.config()
+  async #depsFor(id: string, asked: SubmittedJob): Promise<JobDeps> {
+    const { accounts, cluster, expiryMs } = this.#deps
+    const config = this.#deps.config()
     const account = await accounts.find(asked.user)
     const groups = await userGroups(account.name)
     const names = groups.map(({ name }) => name)
@@ -108,15 +108,15 @@ export class Submission {
     const choices = readChoices(submitted, settings, config)
     const record = newRecord(id, submitted, account)
     const expirySeconds = Math.ceil(expiryMs() / 1000) + SPARE_SECONDS
-    const beside = isHelper(submitted) ? this.#parts.volumeHolder(account.name)?.spec : undefined
+    const beside = isHelper(submitted) ? this.#deps.volumeHolder(account.name)?.spec : undefined
     const place = { cluster, expirySeconds, beside, isRestricted: await this.#isRestricted() }
-    const sharesUid = settings.run_as === 'image' || account.uid === this.#parts.sharedUid
+    const sharesUid = settings.run_as === 'image' || account.uid === this.#deps.sharedUid
     return { record, submitted, account, sharesUid, groups, choices, settings, config, ...place }
   }
 
   /** Returns whether the namespace enforces the Pod Security standard `restricted`; false without the right to read it. */
   async #isRestricted(): Promise<boolean> {
-    const { api } = this.#parts
+    const { api } = this.#deps
     try {
       const { metadata } = await api.get(api.path('api/v1'), apiObject)
       return metadata.labels['pod-security.kubernetes.io/enforce'] === 'restricted'
@@ -126,21 +126,21 @@ export class Submission {
     }
   }
 
-  async #createOrFind(parts: JobParts): Promise<ApiJob> {
-    const { api } = this.#parts
+  async #createOrFind(deps: JobDeps): Promise<ApiJob> {
+    const { api } = this.#deps
     const path = api.path('apis/batch/v1', 'jobs')
     try {
-      return await api.create(path, jobManifest(parts), apiJob)
+      return await api.create(path, jobManifest(deps), apiJob)
     } catch (error) {
       if (!isConflict(error)) throw error
-      return this.#read(parts.record.id)
+      return this.#read(deps.record.id)
     }
   }
 
   /** Creates what belongs to the job. If Kubernetes refuses it, the job is removed. */
-  async #complete(parts: JobParts, { metadata }: ApiJob): Promise<void> {
-    const { api } = this.#parts
-    const ports = portsOf(parts.submitted)
+  async #complete(deps: JobDeps, { metadata }: ApiJob): Promise<void> {
+    const { api } = this.#deps
+    const ports = portsOf(deps.submitted)
     const create = async (kind: string, manifest: object) => {
       try {
         await api.create(api.path('api/v1', kind), manifest, apiObject)
@@ -151,9 +151,9 @@ export class Submission {
     }
     try {
       await Promise.all([
-        create('secrets', secretManifest(parts, metadata.uid)),
+        create('secrets', secretManifest(deps, metadata.uid)),
         ...(ports.length > 0
-          ? [create('services', serviceManifest(parts, metadata.uid, ports))]
+          ? [create('services', serviceManifest(deps, metadata.uid, ports))]
           : []),
       ])
     } catch (error) {
@@ -164,7 +164,7 @@ export class Submission {
 
   /** Lets the job have its pod. */
   async #release(job: ApiJob): Promise<ApiJob> {
-    const { api } = this.#parts
+    const { api } = this.#deps
     const { name, resourceVersion } = job.metadata
     const path = api.path('apis/batch/v1', 'jobs', name)
     try {
@@ -182,19 +182,19 @@ export class Submission {
 
   /** Takes back the permit to start. */
   async withdraw(id: string): Promise<void> {
-    const { api } = this.#parts
+    const { api } = this.#deps
     await api.delete(api.path('api/v1', 'secrets', id))
   }
 
   /** Removes a job with all that belongs to it. */
   async remove(id: string): Promise<void> {
-    const { api } = this.#parts
+    const { api } = this.#deps
     const path = api.path('apis/batch/v1', 'jobs', id)
     await api.delete(path, { propagationPolicy: 'Background' })
   }
 
   async #read(id: string): Promise<ApiJob> {
-    const { api } = this.#parts
+    const { api } = this.#deps
     return api.get(api.path('apis/batch/v1', 'jobs', id), apiJob)
   }
 }

@@ -15,7 +15,7 @@ type ObjectSchema = z.ZodType<{
   readonly metadata: { readonly name: string; readonly resourceVersion: string }
 }>
 
-interface WatchedParts<S extends ObjectSchema> {
+interface WatchedDeps<S extends ObjectSchema> {
   readonly api: KubernetesApi
   readonly path: string
   readonly schema: S
@@ -36,13 +36,13 @@ interface WatchedParts<S extends ObjectSchema> {
  * misses no change and no deletion.
  */
 export class Watched<S extends ObjectSchema> {
-  readonly #parts: WatchedParts<S>
+  readonly #deps: WatchedDeps<S>
   readonly #stopping = new AbortController()
   #known = new Map<string, z.output<S>>()
   #failures = 0
 
-  constructor(parts: WatchedParts<S>) {
-    this.#parts = parts
+  constructor(deps: WatchedDeps<S>) {
+    this.#deps = deps
   }
 
   /** Starts to follow, and resolves after the first list, however long Kubernetes does not answer. */
@@ -78,7 +78,7 @@ export class Watched<S extends ObjectSchema> {
 
   /** Reports all objects, also those that are gone since the last list. Returns the version of the list. */
   async #list(): Promise<string> {
-    const { api, path, schema, labelSelector, onlyNew } = this.#parts
+    const { api, path, schema, labelSelector, onlyNew } = this.#deps
     const { signal } = this.#stopping
     const found = new Map<string, z.output<S>>()
     let from: string | undefined
@@ -91,15 +91,15 @@ export class Watched<S extends ObjectSchema> {
       if (from !== undefined) continue
       const gone = [...this.#known].filter(([name]) => !found.has(name))
       this.#known = found
-      for (const [, object] of gone) this.#parts.onGone(object)
-      for (const object of found.values()) this.#parts.onSeen(object)
+      for (const [, object] of gone) this.#deps.onGone(object)
+      for (const object of found.values()) this.#deps.onSeen(object)
       return page.metadata.resourceVersion
     }
   }
 
   /** Reports changes until Kubernetes ends the watch, and returns the last version. */
   async #watch(from: string): Promise<string> {
-    const { api, path, labelSelector, seconds } = this.#parts
+    const { api, path, labelSelector, seconds } = this.#deps
     const query = {
       labelSelector,
       watch: true,
@@ -122,7 +122,7 @@ export class Watched<S extends ObjectSchema> {
 
   /** Reports one change and returns its version. Throws if Kubernetes reports an error. */
   #take(line: string): string {
-    const { schema, onlyNew, onSeen, onGone } = this.#parts
+    const { schema, onlyNew, onSeen, onGone } = this.#deps
     const { type, object: content } = watchLine.parse(JSON.parse(line))
     if (type === 'ERROR') {
       const { code, message } = apiStatus.parse(content)
@@ -147,13 +147,13 @@ export class Watched<S extends ObjectSchema> {
     this.#failures++
     // A single break heals with the next list.
     if (this.#failures !== 2 && error instanceof NoAnswer) return
-    const { log, path } = this.#parts
+    const { log, path } = this.#deps
     log.warn({ err: error, path }, 'Cannot follow the objects in Kubernetes')
   }
 
   #recovered(): void {
     if (this.#failures > 1) {
-      this.#parts.log.info({ path: this.#parts.path }, 'Kubernetes answers again')
+      this.#deps.log.info({ path: this.#deps.path }, 'Kubernetes answers again')
     }
     this.#failures = 0
   }

@@ -32,7 +32,7 @@ import { temporaryFolder } from './temporary-folder.ts'
 const newId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12)
 
 /** What jobs on this server start with. */
-export interface JobStartParts {
+export interface JobStartDeps {
   readonly scratchPath: string
   readonly ownUid: number
   readonly accounts: JobAccounts
@@ -46,7 +46,7 @@ export interface JobStartParts {
   readonly log: Log
 }
 
-interface JobSubmissionParts extends JobStartParts {
+interface JobSubmissionDeps extends JobStartDeps {
   readonly directories: PrivateDirectories
   readonly add: (directory: JobDirectory, record: JobRecord) => LocalJob
   readonly forget: (id: string) => void
@@ -54,15 +54,15 @@ interface JobSubmissionParts extends JobStartParts {
 
 /** Creates the files, the cgroups and the leader of a submitted job. */
 export class JobSubmission {
-  readonly #parts: JobSubmissionParts
+  readonly #deps: JobSubmissionDeps
 
-  constructor(parts: JobSubmissionParts) {
-    this.#parts = parts
+  constructor(deps: JobSubmissionDeps) {
+    this.#deps = deps
   }
 
   /** Starts a job. If that fails, it removes everything and throws a PluginError with a message for the user. */
   async submit(submitted: SubmittedJob): Promise<LocalJob> {
-    const { scratchPath, ownUid, accounts, directories, tracking, unit, gpus } = this.#parts
+    const { scratchPath, ownUid, accounts, directories, tracking, unit, gpus } = this.#deps
     const account = await accounts.find(submitted.user)
     refuseUnsupported(submitted)
     const program = submittedProgram(submitted)
@@ -79,7 +79,7 @@ export class JobSubmission {
         directory: join(scratchPath, id),
         account,
         become: owner !== null,
-        login: this.#parts.sessions.login,
+        login: this.#deps.sessions.login,
         workingDirectory: submitted.workingDirectory || account.home,
         oomScore: score,
         temporary: temporaryFolder(id),
@@ -108,7 +108,7 @@ export class JobSubmission {
       directory.track(tracking.create(id))
       gpus?.give(id, chosen, directory)
       const statusMessage = unenforcedMessage(enforcement.remaining)
-      const job = this.#parts.add(directory, { ...record, statusMessage })
+      const job = this.#deps.add(directory, { ...record, statusMessage })
       await job.start(command(enforcement))
       return job
     } catch (error) {
@@ -119,7 +119,7 @@ export class JobSubmission {
   }
 
   async #undo(id: string, directory: JobDirectory | undefined): Promise<void> {
-    const { cgroups, tracking, directories, forget } = this.#parts
+    const { cgroups, tracking, directories, forget } = this.#deps
     forget(id)
     cgroups.remove(directory?.readCgroups() ?? [])
     tracking.remove(directory?.readTracking())
@@ -133,7 +133,7 @@ export class JobSubmission {
    */
   #enforce(id: string, limits: Limits): Enforcement {
     try {
-      const { folders, remaining } = this.#parts.cgroups.create(id, limits)
+      const { folders, remaining } = this.#deps.cgroups.create(id, limits)
       this.#warnRemaining(id, remaining)
       return { cgroups: folders, remaining }
     } catch (error) {
@@ -146,7 +146,7 @@ export class JobSubmission {
     const remaining = Object.entries({ cpus, memoryBytes, processes })
     const types = remaining.flatMap(([type, value]) => (value === null ? [] : [type]))
     if (types.length === 0) return
-    this.#parts.log.warn(
+    this.#deps.log.warn(
       { err: error, job: id, limits: types },
       'No cgroup is available for these limits, so they apply only to each process or not at all',
     )

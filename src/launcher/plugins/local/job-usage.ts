@@ -14,7 +14,7 @@ import type { ReportUsage, UsageMeter } from '../kit/usage-streams.ts'
 
 const MEGABYTE = 1_048_576
 
-interface JobUsageParts {
+interface JobUsageDeps {
   readonly jobs: LocalJobs
   readonly gpus?: Pick<GpuAssignments, 'percentOf'> | undefined
   /** The time between two reports, in ms. */
@@ -24,17 +24,17 @@ interface JobUsageParts {
 
 /** Measures all running jobs together, so that it reads the process list once. */
 export class JobUsage implements UsageMeter {
-  readonly #parts: JobUsageParts
+  readonly #deps: JobUsageDeps
   #samples = new Map<string, UsageSample>()
   #timer: NodeJS.Timeout | undefined
 
-  constructor(parts: JobUsageParts) {
-    this.#parts = parts
+  constructor(deps: JobUsageDeps) {
+    this.#deps = deps
   }
 
   start(_id: string, report: ReportUsage): void {
     if (this.#timer !== undefined) return
-    this.#timer = setInterval(() => void this.#send(report), this.#parts.interval).unref()
+    this.#timer = setInterval(() => void this.#send(report), this.#deps.interval).unref()
     // CPU usage needs two measurements. This is the first one.
     this.#measure()
   }
@@ -49,14 +49,14 @@ export class JobUsage implements UsageMeter {
     try {
       for (const [job, usage] of this.#measure()) await report(job.record, usage)
     } catch (error) {
-      this.#parts.log.warn({ err: error }, 'Cannot report the resource usage of jobs')
+      this.#deps.log.warn({ err: error }, 'Cannot report the resource usage of jobs')
     }
   }
 
   #measure(): Map<LocalJob, object> {
     const earlier = this.#samples
     this.#samples = new Map()
-    const running = [...this.#parts.jobs.running()]
+    const running = [...this.#deps.jobs.running()]
     return new Map(
       running.map(([job, processes]) => [
         job,
@@ -80,7 +80,7 @@ export class JobUsage implements UsageMeter {
       residentMemory: together === undefined ? megabytes('residentBytes') : together / MEGABYTE,
       virtualMemory: megabytes('virtualBytes'),
       terminalPrograms: countTerminalPrograms(processes),
-      gpuPercent: this.#parts.gpus?.percentOf(id),
+      gpuPercent: this.#deps.gpus?.percentOf(id),
     }
   }
 }

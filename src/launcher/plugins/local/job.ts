@@ -43,7 +43,7 @@ const END_LIMIT = 5_000
 /** The time between two notes that a job still runs, in ms. */
 const NOTE_EVERY = 30_000
 
-interface LocalJobParts {
+interface LocalJobDeps {
   readonly directory: JobDirectory
   readonly record: JobRecord
   readonly bootId: string
@@ -57,7 +57,7 @@ interface LocalJobParts {
 
 /** A job, from its start, or its recovery after a restart of the plugin, to its end. */
 export class LocalJob {
-  readonly #parts: LocalJobParts
+  readonly #deps: LocalJobDeps
   readonly stdout: OutputFile
   readonly stderr: OutputFile
   #record: JobRecord
@@ -69,12 +69,12 @@ export class LocalJob {
   #checking: Promise<void> | undefined
 
   /** `cleanUp` removes what only a running job needs. `onChange` is called after each change of the status. */
-  constructor(parts: LocalJobParts) {
-    this.#parts = parts
-    this.#record = parts.record
+  constructor(deps: LocalJobDeps) {
+    this.#deps = deps
+    this.#record = deps.record
     const head = keptOutput(this.#record.tags)
-    this.stdout = new OutputFile(this.#parts.directory.stdout, { head })
-    this.stderr = new OutputFile(this.#parts.directory.stderr, { head })
+    this.stdout = new OutputFile(this.#deps.directory.stdout, { head })
+    this.stderr = new OutputFile(this.#deps.directory.stderr, { head })
   }
 
   get record(): JobRecord {
@@ -87,7 +87,7 @@ export class LocalJob {
 
   /** Returns a new reader of the order in which the job wrote to its two outputs. */
   readOrder(): OrderMarks {
-    return new OrderMarks(this.#parts.directory.order)
+    return new OrderMarks(this.#deps.directory.order)
   }
 
   /** Starts the job in its own session, so that it survives the plugin. Throws the errors of spawn. */
@@ -95,8 +95,8 @@ export class LocalJob {
     // A node stores the output of such a job, and must not begin before the job is certain to run here.
     if (keptOutput(this.#record.tags) > 0)
       this.#record = { ...this.#record, statusCode: PREPARING_CODE }
-    const stdin = this.#parts.directory.takeInput()
-    const [stdout, stderr] = this.#parts.directory.openOutput()
+    const stdin = this.#deps.directory.takeInput()
+    const [stdout, stderr] = this.#deps.directory.openOutput()
     try {
       const leader = spawn(command.exe, command.args, {
         cwd: '/',
@@ -125,7 +125,7 @@ export class LocalJob {
    */
   async recover(): Promise<boolean> {
     if (this.hasEnded) return true
-    if (this.#parts.directory.forbidBeginning()) return false
+    if (this.#deps.directory.forbidBeginning()) return false
     await Promise.all([this.stdout.recover(), this.stderr.recover()])
     await this.check()
     return true
@@ -135,7 +135,7 @@ export class LocalJob {
   check(): Promise<void> {
     this.#checking ??= this.#check()
       .catch((error: unknown) => {
-        this.#parts.log.error({ err: error, job: this.#record.id }, 'Cannot check a job')
+        this.#deps.log.error({ err: error, job: this.#record.id }, 'Cannot check a job')
       })
       .finally(() => (this.#checking = undefined))
     return this.#checking
@@ -168,27 +168,27 @@ export class LocalJob {
         return this.#awaitEnd()
       case 'cancel':
         // If the leader takes the lock first, the job has started.
-        this.#allow(status === 'Pending' && this.#parts.directory.forbidBeginning(), operation)
-        await this.#parts.cleanUp()
-        this.#parts.confinement.remove()
+        this.#allow(status === 'Pending' && this.#deps.directory.forbidBeginning(), operation)
+        await this.#deps.cleanUp()
+        this.#deps.confinement.remove()
         return this.#become({ status: 'Canceled' })
     }
   }
 
   /** Returns the current processes of the job without its leader. */
   processes(): Process[] {
-    return this.#parts.table.current(this.marks())
+    return this.#deps.table.current(this.marks())
   }
 
   /** Moves those of these processes that are the job's back into its cgroup. */
   takeBack(pids: ReadonlySet<number>): void {
-    for (const { pid } of this.processes()) if (pids.has(pid)) this.#parts.confinement.takeBack(pid)
+    for (const { pid } of this.processes()) if (pids.has(pid)) this.#deps.confinement.takeBack(pid)
   }
 
   /** Returns what identifies the job's processes now. */
   marks(): JobMarks {
     const { id, uid } = this.#record
-    return { id, uid, leader: this.#leader(), confined: this.#parts.confinement.pids() }
+    return { id, uid, leader: this.#leader(), confined: this.#deps.confinement.pids() }
   }
 
   /** True if the status is known to change soon. */
@@ -202,21 +202,21 @@ export class LocalJob {
 
   /** The total memory of the job's processes in bytes; undefined if it is not measured. */
   get memory(): number | undefined {
-    return this.#parts.confinement.memory
+    return this.#deps.confinement.memory
   }
 
   /** The processor time of the job, with that of processes that have ended; undefined if it is not measured. */
   get cpuSeconds(): number | undefined {
-    return this.#parts.confinement.cpuSeconds
+    return this.#deps.confinement.cpuSeconds
   }
 
   /** Deletes the files of a job whose start was prevented. Throws the errors of node:fs. */
   withdraw(): void {
-    this.#parts.directory.withdraw()
+    this.#deps.directory.withdraw()
   }
 
   remove(): void {
-    this.#parts.directory.remove()
+    this.#deps.directory.remove()
   }
 
   /** Gives the leader some time to record the end of its killed command. */
@@ -231,10 +231,10 @@ export class LocalJob {
 
   async #check(): Promise<void> {
     if (this.hasEnded) return
-    this.#beginning ??= this.#parts.directory.readBeginning()
+    this.#beginning ??= this.#deps.directory.readBeginning()
     if (this.#beginning === undefined) {
       // Reads again, because the leader may have written the file between the two checks.
-      if (!this.#leaderGone || this.#parts.directory.readBeginning() !== undefined) return
+      if (!this.#leaderGone || this.#deps.directory.readBeginning() !== undefined) return
       const statusMessage = 'The job could not start. Check whether the disk is full.'
       return this.#end({
         status: 'Failed',
@@ -247,7 +247,7 @@ export class LocalJob {
     const leader = this.#leader()
     if (leader !== null && readStat(pid)?.startTime === startTime) {
       if (this.#record.status === 'Pending') this.#become({ status: 'Running', pid })
-      if (this.#isPreparing && this.#parts.directory.mayBePrepared())
+      if (this.#isPreparing && this.#deps.directory.mayBePrepared())
         this.#become({ statusCode: '' })
       const statusMessage = this.#atLimit()
       if (statusMessage !== undefined && statusMessage !== this.#record.statusMessage) {
@@ -257,14 +257,14 @@ export class LocalJob {
       return this.#trim()
     }
     const { killRequested } = this.#record
-    const exitCode = this.#parts.directory.readExitCode()
-    const trouble = this.#parts.directory.readTrouble()
+    const exitCode = this.#deps.directory.readExitCode()
+    const trouble = this.#deps.directory.readTrouble()
     // A container keeps the boot id of its host, but its first process is new.
     const rebooted = leader === null || startTime < (readStat(1)?.startTime ?? 0)
-    const isDiskFull = (this.#endedOnFullDisk ||= this.#parts.directory.isDiskFull())
+    const isDiskFull = (this.#endedOnFullDisk ||= this.#deps.directory.isDiskFull())
     // A job with our own account can signal its leader itself, as with `kill 0`.
-    const isFromOutside = rebooted || this.#record.uid !== this.#parts.ownUid
-    const isTerminated = isFromOutside && this.#parts.directory.wasTerminated()
+    const isFromOutside = rebooted || this.#record.uid !== this.#deps.ownUid
+    const isTerminated = isFromOutside && this.#deps.directory.wasTerminated()
     const ending = endingOf({
       exitCode,
       killRequested,
@@ -289,18 +289,18 @@ export class LocalJob {
 
   #atLimit(): string | undefined {
     const resourceLimits = withoutGpus(this.#record.resourceLimits)
-    return this.#parts.confinement.atLimit({ resourceLimits })
+    return this.#deps.confinement.atLimit({ resourceLimits })
   }
 
   #noteAlive(): void {
     if (performance.now() - this.#notedAt < NOTE_EVERY) return
     this.#notedAt = performance.now()
-    this.#parts.directory.noteAlive()
+    this.#deps.directory.noteAlive()
   }
 
   #endTime(): string {
     const earliest = Date.parse(this.#record.lastUpdateTime)
-    const time = Math.max(earliest, this.#parts.directory.readEndTime())
+    const time = Math.max(earliest, this.#deps.directory.readEndTime())
     return new Date(Math.min(time, Date.now())).toISOString()
   }
 
@@ -309,10 +309,10 @@ export class LocalJob {
     // The next check tries again.
     if (!(await this.#finishOutput())) return
     await this.#trim()
-    await this.#parts.cleanUp().catch((error: unknown) => {
-      this.#parts.log.warn({ err: error, job: this.#record.id }, 'Cannot clean up after a job')
+    await this.#deps.cleanUp().catch((error: unknown) => {
+      this.#deps.log.warn({ err: error, job: this.#record.id }, 'Cannot clean up after a job')
     })
-    const { cpuSeconds, ranOutOfMemory } = this.#parts.confinement
+    const { cpuSeconds, ranOutOfMemory } = this.#deps.confinement
     const statusMessage = this.#atLimit()
     this.#become({
       ...ending,
@@ -320,13 +320,13 @@ export class LocalJob {
       ...(ranOutOfMemory && { statusCode: INTERRUPTED_CODE }),
       ...(cpuSeconds !== undefined && { cpuSeconds }),
     })
-    this.#parts.confinement.remove()
+    this.#deps.confinement.remove()
   }
 
   async #sweep(first: 'SIGTERM' | 'SIGKILL'): Promise<void> {
-    const pids = await sweep(this.#processFinder(), first, () => this.#parts.confinement.kill())
+    const pids = await sweep(this.#processFinder(), first, () => this.#deps.confinement.kill())
     if (pids.length === 0) return
-    this.#parts.log.error({ job: this.#record.id, pids }, 'Cannot kill all processes of a job')
+    this.#deps.log.error({ job: this.#record.id, pids }, 'Cannot kill all processes of a job')
   }
 
   /** A starting drain is a descendant of the job for a moment. If it is stopped then, resuming the job does not find it. */
@@ -338,7 +338,7 @@ export class LocalJob {
 
   #drain(): Leader | undefined {
     // After a restart of the system, the drain's id belongs to another process.
-    return this.#leader() === null ? undefined : this.#parts.directory.readDrain()
+    return this.#leader() === null ? undefined : this.#deps.directory.readDrain()
   }
 
   async #finishOutput(): Promise<boolean> {
@@ -350,7 +350,7 @@ export class LocalJob {
     const trimmed = await Promise.allSettled([this.stdout.trim(), this.stderr.trim()])
     for (const result of trimmed) {
       if (result.status === 'fulfilled') continue
-      this.#parts.log.debug({ err: result.reason, job: this.#record.id }, 'Cannot trim the output')
+      this.#deps.log.debug({ err: result.reason, job: this.#record.id }, 'Cannot trim the output')
     }
   }
 
@@ -360,14 +360,14 @@ export class LocalJob {
     return () => {
       const age = isRepeated ? 'recent' : 'fresh'
       isRepeated = true
-      return this.#parts.table.current(this.marks(), age)
+      return this.#deps.table.current(this.marks(), age)
     }
   }
 
   #leader(): Leader | null {
     const beginning = this.#beginning
     if (beginning === undefined) return null
-    return beginning.bootId === this.#parts.bootId ? beginning : null
+    return beginning.bootId === this.#deps.bootId ? beginning : null
   }
 
   #allow(allowed: boolean, operation: JobOperation): void {
@@ -379,15 +379,15 @@ export class LocalJob {
     const times = { lastUpdateTime: new Date().toISOString(), noticedAt: Date.now() }
     this.#record = { ...this.#record, ...times, ...change }
     this.#save()
-    this.#parts.onChange(this)
+    this.#deps.onChange(this)
   }
 
   #save(): void {
     try {
-      this.#parts.directory.save(this.#record)
+      this.#deps.directory.save(this.#record)
     } catch (error) {
       // A full disk must not hide the change. After a restart, the next check detects it again.
-      this.#parts.log.error({ err: error, job: this.#record.id }, 'Cannot save the record of a job')
+      this.#deps.log.error({ err: error, job: this.#record.id }, 'Cannot save the record of a job')
     }
   }
 }

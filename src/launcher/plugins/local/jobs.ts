@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { PrivateDirectories } from './job-files.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
-import { type JobStartParts, JobSubmission } from './job-submission.ts'
+import { type JobStartDeps, JobSubmission } from './job-submission.ts'
 import type { PamSessions } from './pam-sessions.ts'
 import { JobConfinement } from './tracking-cgroups.ts'
 import { JobDirectory } from './job-directory.ts'
@@ -30,14 +30,14 @@ const EXPIRE_EVERY = 60_000
 
 const JOB_ID = /^[0-9a-z]{12}$/
 
-interface LocalJobsParts extends JobStartParts {
+interface LocalJobsDeps extends JobStartDeps {
   readonly expiryMs: number
   readonly sessions: PamSessions
 }
 
 /** The jobs of the local plugin, in memory and below the scratch path. */
 export class LocalJobs {
-  readonly #parts: LocalJobsParts
+  readonly #deps: LocalJobsDeps
   #expiryMs: number
   readonly #jobs = new Map<string, LocalJob>()
   readonly #listeners = new Set<(job: LocalJob) => void>()
@@ -54,8 +54,8 @@ export class LocalJobs {
   #timers: NodeJS.Timeout[] = []
 
   /** `expiryMs` is how long ended jobs are kept. */
-  constructor(options: LocalJobsParts) {
-    this.#parts = options
+  constructor(options: LocalJobsDeps) {
+    this.#deps = options
     this.#expiryMs = options.expiryMs
     const root = join(options.scratchPath, 'run')
     this.#private = new PrivateDirectories({ root })
@@ -72,14 +72,14 @@ export class LocalJobs {
 
   /** Loads the jobs from disk and starts to manage them. Throws a PluginError if no job could ever start. */
   async start(): Promise<void> {
-    await this.#parts.accounts.start()
-    const made = mkdirSync(this.#parts.scratchPath, { recursive: true, mode: 0o711 })
+    await this.#deps.accounts.start()
+    const made = mkdirSync(this.#deps.scratchPath, { recursive: true, mode: 0o711 })
     // Accounts must be able to reach their private directories, even if another process created this one.
-    if (this.#parts.ownUid === 0) chmodSync(this.#parts.scratchPath, 0o711)
+    if (this.#deps.ownUid === 0) chmodSync(this.#deps.scratchPath, 0o711)
     await this.#lock.take()
     this.#private.prepare()
     const stored = this.#storedIds()
-    await this.#parts.gpus?.start(() => this.#wanted())
+    await this.#deps.gpus?.start(() => this.#wanted())
     const loaded = stored.flatMap((id) => this.#load(id) ?? [])
     loaded.sort((a, b) => a.record.submissionTime.localeCompare(b.record.submissionTime))
     for (const { directory, record } of loaded) this.#add(directory, record)
@@ -92,7 +92,7 @@ export class LocalJobs {
     if (made !== undefined && this.#orphans.exist()) {
       // The disk may not be mounted. Then all records are missing, and these processes are no orphans.
       this.#knowsAll = false
-      this.#parts.log.warn(
+      this.#deps.log.warn(
         { path: made },
         'Found processes of jobs, but no records of any job; leaving them alone',
       )
@@ -101,7 +101,7 @@ export class LocalJobs {
     const checks = setInterval(() => this.#check(), CHECK_EVERY)
     const expiries = setInterval(() => this.#expire(), EXPIRE_EVERY)
     const scopes = new UserScopes({
-      slice: this.#parts.tracking.userSlice,
+      slice: this.#deps.tracking.userSlice,
       jobs: () => this.list(),
     })
     this.#timers = [checks, expiries, ...scopes.watch()].map((timer) => timer.unref())
@@ -112,7 +112,7 @@ export class LocalJobs {
     try {
       await this.#private.remove(id)
     } catch (error) {
-      this.#parts.log.warn({ err: error, job: id }, 'Cannot clean up after a job')
+      this.#deps.log.warn({ err: error, job: id }, 'Cannot clean up after a job')
     }
   }
 
@@ -121,7 +121,7 @@ export class LocalJobs {
     for (const timer of this.#timers) clearInterval(timer)
     // The next plugin may have jobs that this one does not know.
     this.#knowsAll = false
-    this.#parts.gpus?.stop()
+    this.#deps.gpus?.stop()
     this.#lock.release()
   }
 
@@ -183,17 +183,17 @@ export class LocalJobs {
       directory,
       record,
       bootId: this.#bootId,
-      ownUid: this.#parts.ownUid,
+      ownUid: this.#deps.ownUid,
       confinement: new JobConfinement({
         directory,
-        cgroups: this.#parts.cgroups,
-        tracking: this.#parts.tracking,
+        cgroups: this.#deps.cgroups,
+        tracking: this.#deps.tracking,
       }),
       table: this.#table,
-      log: this.#parts.log,
+      log: this.#deps.log,
       onChange: (changed) => this.#listeners.forEach((listener) => listener(changed)),
       cleanUp: async () => {
-        await this.#parts.sessions.close(directory.path)
+        await this.#deps.sessions.close(directory.path)
         await this.#private.remove(record.id)
       },
     })
@@ -203,22 +203,22 @@ export class LocalJobs {
 
   /** Returns the ids on disk, and removes incomplete directories. */
   #storedIds(): string[] {
-    const names = readdirSync(this.#parts.scratchPath)
+    const names = readdirSync(this.#deps.scratchPath)
     for (const name of names.filter((each) => each.startsWith('.'))) {
-      new JobDirectory(join(this.#parts.scratchPath, name)).remove()
+      new JobDirectory(join(this.#deps.scratchPath, name)).remove()
     }
     return names.filter((name) => JOB_ID.test(name))
   }
 
   #load(id: string): { directory: JobDirectory; record: JobRecord } | undefined {
-    const directory = new JobDirectory(join(this.#parts.scratchPath, id))
+    const directory = new JobDirectory(join(this.#deps.scratchPath, id))
     try {
-      this.#parts.gpus?.hold(id, directory.readAssignment())
+      this.#deps.gpus?.hold(id, directory.readAssignment())
       return { directory, record: directory.load() }
     } catch (error) {
       // Left in place, because its processes are unknown.
       this.#unreadable.add(id)
-      this.#parts.log.error({ err: error, job: id }, 'Cannot read the record of a job')
+      this.#deps.log.error({ err: error, job: id }, 'Cannot read the record of a job')
       return undefined
     }
   }
@@ -231,9 +231,9 @@ export class LocalJobs {
       this.#jobs.delete(id)
       job.withdraw()
       await this.#private.remove(id)
-      this.#parts.log.info({ job: id }, 'Discarded a job that had not started')
+      this.#deps.log.info({ job: id }, 'Discarded a job that had not started')
     } catch (error) {
-      this.#parts.log.error({ err: error, job: id }, 'Cannot recover a job')
+      this.#deps.log.error({ err: error, job: id }, 'Cannot recover a job')
     }
   }
 
@@ -248,8 +248,8 @@ export class LocalJobs {
       job.remove()
       this.#jobs.delete(id)
     }
-    this.#parts.cgroups.removeOthers(this.#alive())
-    this.#parts.gpus?.cleanUp()
+    this.#deps.cgroups.removeOthers(this.#alive())
+    this.#deps.gpus?.cleanUp()
     void this.#orphans.sweep()
   }
 

@@ -2,7 +2,7 @@ import type { Log } from '../../../log.ts'
 import { listProcesses, type Process, readJobDirectory, sweep } from '../kit/processes.ts'
 import type { TrackingCgroups } from './tracking-cgroups.ts'
 
-interface OrphansParts {
+interface OrphansDeps {
   /** The folder with the private directories of our jobs, which distinguishes them from jobs of other Ateliers. */
   readonly root: string
   readonly tracking: TrackingCgroups
@@ -13,18 +13,18 @@ interface OrphansParts {
 
 /** Kills leftover processes of our jobs, whose job has ended or whose directory is gone. */
 export class Orphans {
-  readonly #parts: OrphansParts
+  readonly #deps: OrphansDeps
   #sweeping: Promise<void> | undefined
 
-  constructor(parts: OrphansParts) {
-    this.#parts = parts
+  constructor(deps: OrphansDeps) {
+    this.#deps = deps
   }
 
   /** Stops leftover processes, first with SIGTERM, and removes their cgroups. Never throws. */
   sweep(): Promise<void> {
     this.#sweeping ??= this.#sweep()
       .catch((error: unknown) =>
-        this.#parts.log.error({ err: error }, 'Cannot stop leftover processes'),
+        this.#deps.log.error({ err: error }, 'Cannot stop leftover processes'),
       )
       .finally(() => (this.#sweeping = undefined))
     return this.#sweeping
@@ -39,28 +39,28 @@ export class Orphans {
     const found = this.#find()
     if (found.length > 0) {
       const processes = found.map(({ pid, jobId, command }) => ({ pid, job: jobId, command }))
-      this.#parts.log.warn({ processes }, 'Stopping leftover processes of ended jobs')
+      this.#deps.log.warn({ processes }, 'Stopping leftover processes of ended jobs')
       const remaining = await sweep(this.#find, 'SIGTERM', async () => {
-        await Promise.all(this.#strays().map((folder) => this.#parts.tracking.kill(folder)))
+        await Promise.all(this.#strays().map((folder) => this.#deps.tracking.kill(folder)))
       })
       if (remaining.length > 0)
-        this.#parts.log.error({ pids: remaining }, 'Cannot kill all leftover processes')
+        this.#deps.log.error({ pids: remaining }, 'Cannot kill all leftover processes')
     }
-    for (const folder of this.#strays()) this.#parts.tracking.remove(folder)
+    for (const folder of this.#strays()) this.#deps.tracking.remove(folder)
   }
 
   readonly #find = (): Process[] => {
-    const wanted = this.#parts.wanted()
+    const wanted = this.#deps.wanted()
     if (wanted === undefined) return []
-    const confined = new Set(this.#strays().flatMap((folder) => this.#parts.tracking.pids(folder)))
+    const confined = new Set(this.#strays().flatMap((folder) => this.#deps.tracking.pids(folder)))
     return listProcesses().filter(
-      (process) => confined.has(process.pid) || isOrphan(process, wanted, this.#parts.root),
+      (process) => confined.has(process.pid) || isOrphan(process, wanted, this.#deps.root),
     )
   }
 
   #strays(): readonly string[] {
-    const wanted = this.#parts.wanted()
-    return wanted === undefined ? [] : this.#parts.tracking.strays(wanted)
+    const wanted = this.#deps.wanted()
+    return wanted === undefined ? [] : this.#deps.tracking.strays(wanted)
   }
 }
 

@@ -29,34 +29,34 @@ const FILES_IN_MEMORY =
  * move them out (`UserScopes`). Without cgroups, jobs are only identified by session and environment.
  */
 export class TrackingCgroups {
-  readonly #parts
+  readonly #deps
   readonly #parent: string
   #failed = false
 
-  constructor(parts: {
+  constructor(deps: {
     readonly place: TrackingPlace | undefined
     /** The scratch path of these jobs, because two Ateliers on one host must not remove each other's cgroups. */
     readonly scratchPath: string
     readonly log: Log
   }) {
-    this.#parts = parts
-    this.#parent = join(parts.place?.folder ?? '/nowhere', cgroupOfScratch(parts.scratchPath))
+    this.#deps = deps
+    this.#parent = join(deps.place?.folder ?? '/nowhere', cgroupOfScratch(deps.scratchPath))
   }
 
   /** The cgroup of version 2 that contains the systemd of each user; undefined if jobs are tracked in version 1. */
   get userSlice(): string | undefined {
-    return this.#parts.place?.userSlice
+    return this.#deps.place?.userSlice
   }
 
   /** Creates the cgroup of a job and returns its folder, or undefined if that is not possible. */
   create(id: string): string | undefined {
-    if (this.#parts.place === undefined) return undefined
+    if (this.#deps.place === undefined) return undefined
     const folder = join(this.#parent, id)
     try {
       mkdirSync(folder, { recursive: true })
       return folder
     } catch (error) {
-      if (!this.#failed) this.#parts.log.warn({ err: error }, 'Cannot create cgroups for jobs')
+      if (!this.#failed) this.#deps.log.warn({ err: error }, 'Cannot create cgroups for jobs')
       this.#failed = true
       return undefined
     }
@@ -69,9 +69,9 @@ export class TrackingCgroups {
   /** Sends SIGKILL to all processes of a job's cgroup at once, so that none can fork meanwhile. */
   async kill(folder: string | undefined): Promise<void> {
     if (folder === undefined || this.pids(folder).length === 0) return
-    if (this.#parts.place?.kills === 'unified' && tryWrite(join(folder, 'cgroup.kill'), '1')) return
+    if (this.#deps.place?.kills === 'unified' && tryWrite(join(folder, 'cgroup.kill'), '1')) return
     const freezer = join(folder, 'freezer.state')
-    const freezes = this.#parts.place?.kills === 'freezer' && tryWrite(freezer, 'FROZEN')
+    const freezes = this.#deps.place?.kills === 'freezer' && tryWrite(freezer, 'FROZEN')
     const begin = performance.now()
     while (freezes && readOr(freezer, 'FROZEN') !== 'FROZEN\n') {
       if (performance.now() - begin > FREEZE_LIMIT) break
@@ -89,7 +89,7 @@ export class TrackingCgroups {
 
   /** Returns the cgroups of our jobs except for these ids. Their processes are leftovers. */
   strays(ids: ReadonlySet<string>): string[] {
-    if (this.#parts.place === undefined) return []
+    if (this.#deps.place === undefined) return []
     return cgroupsIn(this.#parent)
       .filter((name) => !ids.has(name))
       .map((name) => join(this.#parent, name))
@@ -107,30 +107,30 @@ export function cgroupOfScratch(scratchPath: string): string {
  * administrators can limit all jobs together.
  */
 export class UnitCgroups {
-  readonly #parts
+  readonly #deps
 
   /** `file` is a copy of OWN_CGROUPS from that unit. Without it, jobs stay in the Launcher's cgroups. */
-  constructor(parts: { file: string | undefined; log: Log }) {
-    this.#parts = parts
+  constructor(deps: { file: string | undefined; log: Log }) {
+    this.#deps = deps
   }
 
   /** The file that the unit creates before it stops its processes. */
   get stoppingFile(): string | undefined {
-    return this.#parts.file && `${this.#parts.file}.stopping`
+    return this.#deps.file && `${this.#deps.file}.stopping`
   }
 
   /** Returns the folders that a job enters first. If the unit is not running, it logs a warning and returns none. */
   folders(): readonly string[] {
-    if (this.#parts.file === undefined) return []
+    if (this.#deps.file === undefined) return []
     try {
-      const [unit = '', own = '', mounts = ''] = [this.#parts.file, OWN_CGROUPS, MOUNTS].map(
+      const [unit = '', own = '', mounts = ''] = [this.#deps.file, OWN_CGROUPS, MOUNTS].map(
         (file) => readFileSync(file, 'utf8'),
       )
       const folders = unitPlaces(unit, own, mounts)
       for (const folder of folders) mkdirSync(folder, { recursive: true })
       return folders
     } catch (error) {
-      this.#parts.log.warn(
+      this.#deps.log.warn(
         { err: error },
         "Cannot use the cgroup for jobs; a job starts in the Launcher's cgroup",
       )
@@ -139,7 +139,7 @@ export class UnitCgroups {
   }
 }
 
-interface JobConfinementParts {
+interface JobConfinementDeps {
   readonly directory: Pick<JobDirectory, 'readCgroups' | 'readTracking'>
   readonly cgroups: JobCgroups
   readonly tracking: TrackingCgroups
@@ -147,24 +147,24 @@ interface JobConfinementParts {
 
 /** The cgroups of one job: those with its limits, and the one that tracks its processes. */
 export class JobConfinement {
-  readonly #parts: JobConfinementParts
+  readonly #deps: JobConfinementDeps
   #limiting: readonly string[] | undefined
   #known: { readonly folder: string | undefined } | undefined
 
-  constructor(parts: JobConfinementParts) {
-    this.#parts = parts
+  constructor(deps: JobConfinementDeps) {
+    this.#deps = deps
   }
 
   pids(): ReadonlySet<number> {
     return new Set([
-      ...this.#parts.tracking.pids(this.#trackingFolder),
-      ...this.#parts.cgroups.pids(this.#folders),
+      ...this.#deps.tracking.pids(this.#trackingFolder),
+      ...this.#deps.cgroups.pids(this.#folders),
     ])
   }
 
   /** The total memory of the job's processes in bytes; undefined if it is not measured. */
   get memory(): number | undefined {
-    return this.#parts.cgroups.memory(this.#folders)
+    return this.#deps.cgroups.memory(this.#folders)
   }
 
   /** The processor time of the job, with that of processes that have ended; undefined if it is not measured. */
@@ -175,19 +175,19 @@ export class JobConfinement {
 
   /** Whether the kernel has killed a process of the job for lack of memory. */
   get ranOutOfMemory(): boolean {
-    return this.#parts.cgroups.fullMemory(this.#folders) !== undefined
+    return this.#deps.cgroups.fullMemory(this.#folders) !== undefined
   }
 
   /** Returns a message if the kernel enforced a limit of the job or the server, which the exit code does not show. */
   atLimit({ resourceLimits }: Pick<JobRecord, 'resourceLimits'>): string | undefined {
     const { memoryBytes, processes } = readLimits(resourceLimits)
-    const full = this.#parts.cgroups.fullMemory(this.#folders)
+    const full = this.#deps.cgroups.fullMemory(this.#folders)
     if (full === 'own' && memoryBytes !== null) {
-      const hasFiles = this.#parts.cgroups.filesInMemory(this.#folders) > memoryBytes * MANY_FILES
+      const hasFiles = this.#deps.cgroups.filesInMemory(this.#folders) > memoryBytes * MANY_FILES
       return `${memoryMessage(memoryBytes)}${hasFiles ? ` ${FILES_IN_MEMORY}` : ''}`
     }
     if (full !== undefined) return SERVER_MEMORY
-    if (processes !== null && this.#parts.cgroups.refusedProcesses(this.#folders) > 0) {
+    if (processes !== null && this.#deps.cgroups.refusedProcesses(this.#folders) > 0) {
       return processesMessage(processes)
     }
     return undefined
@@ -200,23 +200,23 @@ export class JobConfinement {
 
   /** Kills all processes of the job at once, if the kernel supports that. */
   kill(): ReturnType<TrackingCgroups['kill']> {
-    return this.#parts.tracking.kill(this.#trackingFolder)
+    return this.#deps.tracking.kill(this.#trackingFolder)
   }
 
   /** Removes the cgroups after the job has ended. */
   remove(): void {
-    this.#parts.cgroups.remove(this.#folders)
-    this.#parts.tracking.remove(this.#trackingFolder)
+    this.#deps.cgroups.remove(this.#folders)
+    this.#deps.tracking.remove(this.#trackingFolder)
   }
 
   // Cached, because the job's cgroups never change.
   get #folders(): readonly string[] {
-    this.#limiting ??= this.#parts.directory.readCgroups()
+    this.#limiting ??= this.#deps.directory.readCgroups()
     return this.#limiting
   }
 
   get #trackingFolder(): string | undefined {
-    this.#known ??= { folder: this.#parts.directory.readTracking() }
+    this.#known ??= { folder: this.#deps.directory.readTracking() }
     return this.#known.folder
   }
 }

@@ -13,7 +13,7 @@ const DEEPEST = 4
 
 type Job = Pick<LocalJob, 'record' | 'takeBack'>
 
-interface UserScopesParts {
+interface UserScopesDeps {
   /** The cgroup user.slice; undefined if jobs are not in version 2. */
   readonly slice: string | undefined
   readonly jobs: () => readonly Job[]
@@ -24,24 +24,24 @@ interface UserScopesParts {
  * --user --scope` do. No cgroup can prevent that, because the system's systemd moves them as root.
  */
 export class UserScopes {
-  readonly #parts: UserScopesParts
+  readonly #deps: UserScopesDeps
   #counts = ''
   #sinceChange = 0
   /** For each account, the processes in its scopes at the last search. */
   #seen = new Map<number, ReadonlySet<number>>()
 
-  constructor(parts: UserScopesParts) {
-    this.#parts = parts
+  constructor(deps: UserScopesDeps) {
+    this.#deps = deps
   }
 
   /** Starts the rounds if there is anything to watch, and returns their timer. */
   watch(): NodeJS.Timeout[] {
-    return this.#parts.slice === undefined ? [] : [setInterval(() => this.check(), ROUND_MS)]
+    return this.#deps.slice === undefined ? [] : [setInterval(() => this.check(), ROUND_MS)]
   }
 
   /** Runs one round. Unless a cgroup has come or gone, it usually reads one file. */
   check(): void {
-    const { slice, jobs } = this.#parts
+    const { slice, jobs } = this.#deps
     if (slice === undefined) return
     const [counts = ''] = readOr(join(slice, 'cgroup.stat'), '').split('\n')
     this.#sinceChange = counts === this.#counts ? this.#sinceChange + 1 : 0

@@ -26,7 +26,7 @@ const USERS_MOST = 1000
 
 const NOTHING: ClusterOffers = { queues: [], accounts: [], qos: [] }
 
-interface ClusterFeaturesParts {
+interface ClusterFeaturesDeps {
   readonly accounts: Pick<JobAccounts, 'find'>
   readonly commands: SlurmCommands
   readonly site: Site
@@ -40,17 +40,17 @@ interface Remembered {
 
 /** What the cluster offers to each user. If Slurm does not answer, its last answer counts. */
 export class ClusterFeatures {
-  readonly #parts: ClusterFeaturesParts
+  readonly #deps: ClusterFeaturesDeps
   readonly #known = new Map<string, Remembered>()
   readonly #reading = new Map<string, Promise<ClusterOffers>>()
 
-  constructor(parts: ClusterFeaturesParts) {
-    this.#parts = parts
+  constructor(deps: ClusterFeaturesDeps) {
+    this.#deps = deps
   }
 
   /** Returns the response with the features of the cluster for a user, or for all with `*`. */
   async answer(user: string): Promise<Answer> {
-    const { accounts, site } = this.#parts
+    const { accounts, site } = this.#deps
     const account = user === '*' ? undefined : await accounts.find(user)
     const offers = await this.#offers(account)
     const images = imagesOf(site)
@@ -101,7 +101,7 @@ export class ClusterFeatures {
   }
 
   async #read(key: string, account: Account | undefined): Promise<ClusterOffers> {
-    const { commands, site } = this.#parts
+    const { commands, site } = this.#deps
     const show = async (what: string) => {
       const shown = await commands.run('scontrol', ['--oneliner', 'show', what])
       return shown.kind === 'done' ? shown.stdout : ''
@@ -137,7 +137,7 @@ export class ClusterFeatures {
     account: Account,
     settings: string,
   ): Promise<Pick<ClusterOffers, 'accounts' | 'qos'>> {
-    const { commands } = this.#parts
+    const { commands } = this.#deps
     const [, clusterName = ''] = /^ClusterName\s*=\s*(\S+)/m.exec(settings) ?? []
     if (!/^AccountingStorageType\s*=.*slurmdbd/m.test(settings)) return NOTHING
     const args = ['--noheader', '--parsable2', 'show', 'user', `name=${account.name}`, 'withassoc']

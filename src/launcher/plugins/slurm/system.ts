@@ -49,7 +49,7 @@ const SCANCEL: Readonly<Record<Operation, readonly string[]>> = {
 /** The errors after which squeue may list too few jobs and still exit with 0. Others, such as about slurm.conf, are harmless. */
 const INCOMPLETE = /Invalid user|slurm_load_jobs error/
 
-interface SlurmParts {
+interface SlurmDeps {
   readonly commands: SlurmCommands
   readonly features: Pick<ClusterFeatures, 'check' | 'answer'>
   readonly addresses: Pick<NodeAddresses, 'find'>
@@ -62,14 +62,14 @@ export class Slurm implements BatchSystem<SubmittedJob> {
   readonly idVariable = 'SLURM_JOB_ID'
   /** A controller that is killed may not have saved its latest jobs. */
   readonly losesJobs = true
-  readonly #parts: SlurmParts
+  readonly #deps: SlurmDeps
 
-  constructor(parts: SlurmParts) {
-    this.#parts = parts
+  constructor(deps: SlurmDeps) {
+    this.#deps = deps
   }
 
   async submit(job: NewJob<SubmittedJob>): Promise<{ id: string; notice: string }> {
-    const { commands, features, site } = this.#parts
+    const { commands, features, site } = this.#deps
     const { request, account } = job
     const wanted = choicesOf(request)
     const place = { home: account.home, site, choices: wanted }
@@ -95,7 +95,7 @@ export class Slurm implements BatchSystem<SubmittedJob> {
     // The id of a lost job may belong to the job of another user by now.
     const owners = new Set(jobs.map(({ id, account }) => `${id} ${account.uid}`))
     const ours = listed.filter(({ slurmId, uid }) => owners.has(`${slurmId} ${uid}`))
-    const judged = await applyVerdicts(ours, this.#parts.commands)
+    const judged = await applyVerdicts(ours, this.#deps.commands)
     const reservations = judged.some(mayWaitForReservation) ? await this.#reservations() : ''
     return judged.map((job) => {
       const plain = listedJob(job)
@@ -111,7 +111,7 @@ export class Slurm implements BatchSystem<SubmittedJob> {
 
   async results(jobs: readonly BatchJob[]): Promise<ListedJob[]> {
     const which = ['--allocations', '--noheader', '--parsable2', `--jobs=${idsOf(jobs)}`]
-    const shown = await this.#parts.commands.run('sacct', [
+    const shown = await this.#deps.commands.run('sacct', [
       ...which,
       `--format=${ACCOUNTING_FORMAT}`,
     ])
@@ -121,28 +121,28 @@ export class Slurm implements BatchSystem<SubmittedJob> {
 
   async control({ id, account, task }: BatchJob, operation: Operation): Promise<void> {
     const args = task === undefined ? [...SCANCEL[operation], id] : [`${id}_${task}`]
-    const sent = await this.#parts.commands.run('scancel', args, { account })
+    const sent = await this.#deps.commands.run('scancel', args, { account })
     // Slurm refuses if the job has just ended, which the next look shows.
     if (sent.kind !== 'refused') outputOf(sent)
   }
 
   describe(user: string): Promise<ClusterDescription> {
-    return this.#parts.features.answer(user)
+    return this.#deps.features.answer(user)
   }
 
   addresses(host: string): Promise<readonly string[]> {
-    return this.#parts.addresses.find(host)
+    return this.#deps.addresses.find(host)
   }
 
   inside({ id }: BatchJob, program: readonly string[]): Command {
-    const { commands } = this.#parts
+    const { commands } = this.#deps
     const step = ['--overlap', '--quiet', '--nodes=1', '--ntasks=1', `--jobid=${id}`]
     const words = [commands.path('srun'), ...step, ...program]
     return { words, environment: commands.identity().env }
   }
 
   async #reservations(): Promise<string> {
-    const shown = await this.#parts.commands.run('scontrol', ['--oneliner', 'show', 'reservation'])
+    const shown = await this.#deps.commands.run('scontrol', ['--oneliner', 'show', 'reservation'])
     return shown.kind === 'done' ? shown.stdout : ''
   }
 
@@ -151,7 +151,7 @@ export class Slurm implements BatchSystem<SubmittedJob> {
     // Other users can see arguments, but not the environment.
     const options = { environment: { SQUEUE_FORMAT2: queueFormat(mark) }, seconds: LIST_SECONDS }
     const args = ['--noheader', '--all', '--array', '--states=all', filter]
-    const shown = await this.#parts.commands.run('squeue', args, options)
+    const shown = await this.#deps.commands.run('squeue', args, options)
     // A single unknown id is an error, although several are not.
     if (shown.kind === 'refused' && shown.message.includes('Invalid job id specified')) return []
     if (shown.kind === 'done' && INCOMPLETE.test(shown.stderr)) throw new Error(shown.stderr)

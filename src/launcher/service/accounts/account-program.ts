@@ -15,7 +15,7 @@ const SAFE_NAME = /^(?!\d+$)\w[\w.@-]{0,63}$/
 const TURN_MS = 10_000
 const STICKY = 0o1000
 
-interface AccountProgramParts {
+interface AccountProgramDeps {
   /** Returns `launcher.account_program` of the Launcher's own configuration. */
   readonly path: () => string | undefined
   readonly log: Log
@@ -28,17 +28,17 @@ interface AccountProgramParts {
 
 /** Runs the administrator's program that creates the account of a new user. */
 export class AccountProgram {
-  readonly #parts: AccountProgramParts
+  readonly #deps: AccountProgramDeps
   /** One at a time, so that programs can choose the next free uid. */
   readonly #turns = new Semaphore({ atOnce: 1 })
 
-  constructor(parts: AccountProgramParts) {
-    this.#parts = parts
+  constructor(deps: AccountProgramDeps) {
+    this.#deps = deps
   }
 
   /** Throws ACCOUNT_REFUSED if the account does not exist afterwards, and NOT_FOUND if there is no program. */
   async create(newUser: NewUser): Promise<void> {
-    const { path, log, limit = 20_000 } = this.#parts
+    const { path, log, limit = 20_000 } = this.#deps
     const { user } = newUser
     const program = path()
     if (program === undefined) throw new AtelierError('NOT_FOUND')

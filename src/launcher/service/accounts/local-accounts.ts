@@ -20,7 +20,7 @@ import type {
 } from './assignment.ts'
 import type { Ledger } from './ledger.ts'
 
-interface LocalAccountsParts {
+interface LocalAccountsDeps {
   /** From the Launcher's own configuration, so that no node can make it change other accounts or groups. */
   readonly range: IdRange
   readonly homes: string
@@ -30,18 +30,18 @@ interface LocalAccountsParts {
 
 /** Creates and removes the accounts and groups that the nodes have assigned, with the system's own tools. */
 export class LocalAccounts implements ServerAccounts {
-  readonly #parts: LocalAccountsParts
+  readonly #deps: LocalAccountsDeps
   readonly #oneAtATime = new Semaphore({ atOnce: 1 })
   readonly #problems = new Map<number, string>()
 
-  constructor(parts: LocalAccountsParts) {
-    this.#parts = parts
+  constructor(deps: LocalAccountsDeps) {
+    this.#deps = deps
   }
 
   async list(): Promise<readonly LocalAssignment[]> {
-    const files = await this.#parts.tools.read()
+    const files = await this.#deps.tools.read()
     const groups = this.#groups()
-    return this.#parts.ledger.all().map((assignment) => {
+    return this.#deps.ledger.all().map((assignment) => {
       const { id, name, isGroup } = assignment
       const own =
         isGroup || name === null ? [] : groups.filter((each) => isMember(name, each, files))
@@ -55,7 +55,7 @@ export class LocalAccounts implements ServerAccounts {
   }
 
   async propose({ name, isGroup }: NewName): Promise<Assignment> {
-    const { ledger, tools, homes } = this.#parts
+    const { ledger, tools, homes } = this.#deps
     const known = ledger.all().find((each) => each.name === name && each.isGroup === isGroup)
     if (known !== undefined) return known
     await this.#requireFree(isGroup ? 'group' : 'passwd', name)
@@ -68,7 +68,7 @@ export class LocalAccounts implements ServerAccounts {
   }
 
   async apply({ assignment, groups, createsHome }: AccountOrder): Promise<void> {
-    const { tools, homes } = this.#parts
+    const { tools, homes } = this.#deps
     const { id, name, isGroup, home } = assignment
     await this.#oneAtATime.take(async () => {
       await this.#applyOne(assignment)
@@ -83,7 +83,7 @@ export class LocalAccounts implements ServerAccounts {
   }
 
   async #applyOne(assignment: Assignment): Promise<void> {
-    const { tools } = this.#parts
+    const { tools } = this.#deps
     try {
       this.#record(assignment)
       const files = await tools.read()
@@ -99,7 +99,7 @@ export class LocalAccounts implements ServerAccounts {
   }
 
   #record(assignment: Assignment): void {
-    const { ledger, range } = this.#parts
+    const { ledger, range } = this.#deps
     const { id, name, isGroup } = assignment
     const known = ledger.get(id)
     if (known === undefined && !isInRange(id, range)) {
@@ -116,7 +116,7 @@ export class LocalAccounts implements ServerAccounts {
 
   /** Begins at a random id, so that simultaneous sign-ins on several nodes rarely propose the same one. */
   async #freeId(withHomes: ReadonlySet<number>): Promise<number> {
-    const { range, ledger, tools } = this.#parts
+    const { range, ledger, tools } = this.#deps
     const size = range.last - range.first + 1
     const start = randomInt(size)
     for (let step = 0; step < size; step += 1) {
@@ -130,7 +130,7 @@ export class LocalAccounts implements ServerAccounts {
   }
 
   async #requireFree(database: 'passwd' | 'group', key: string): Promise<void> {
-    if (!(await this.#parts.tools.isKnown(database, key))) return
+    if (!(await this.#deps.tools.isKnown(database, key))) return
     const what = database === 'group' ? 'group' : 'account'
     throw conflict(
       `This server has another ${what} with the ${/^\d+$/.test(key) ? 'id' : 'name'} ${key}.`,
@@ -138,7 +138,7 @@ export class LocalAccounts implements ServerAccounts {
   }
 
   #groups(): readonly Assignment[] {
-    return this.#parts.ledger.all().filter(({ isGroup }) => isGroup)
+    return this.#deps.ledger.all().filter(({ isGroup }) => isGroup)
   }
 }
 

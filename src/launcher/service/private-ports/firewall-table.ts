@@ -9,20 +9,20 @@ const NFT_OPTIONS = { env: { PATH: '/usr/local/sbin:/usr/sbin:/sbin:/usr/bin' },
 
 /** The Launcher's own table of nftables. It stays in the kernel when the Launcher ends. */
 export class FirewallTable {
-  readonly #parts: { readonly file: string; readonly log: Log }
+  readonly #deps: { readonly file: string; readonly log: Log }
   readonly #table: string
   #loaded: { readonly chains: string; readonly listing: string } | undefined
 
   /** `file` gets a copy of the table, which the site's firewall can include. */
-  constructor(parts: { readonly file: string; readonly log: Log }) {
-    this.#parts = parts
+  constructor(deps: { readonly file: string; readonly log: Log }) {
+    this.#deps = deps
     // Two Ateliers on one host must not replace each other's rules.
-    this.#table = `table inet atelier_${createHash('sha256').update(parts.file).digest('hex').slice(0, 12)}`
+    this.#table = `table inet atelier_${createHash('sha256').update(deps.file).digest('hex').slice(0, 12)}`
   }
 
   /** Replaces the table in one step, unless the kernel has these chains. Without chains, removes it. Throws the reason of a failure. */
   async set(chains: string): Promise<void> {
-    const { file, log } = this.#parts
+    const { file, log } = this.#deps
     if (chains === '' && this.#loaded === undefined && !existsSync(file)) return
     if (chains === this.#loaded?.chains) {
       if (this.#loaded.listing === (await this.#list().catch(() => ''))) return

@@ -27,7 +27,7 @@ export interface PrivatePortsOptions {
   readonly listeningPorts: () => readonly number[]
 }
 
-interface PrivatePortsParts extends PrivatePortsOptions {
+interface PrivatePortsDeps extends PrivatePortsOptions {
   readonly liveJobs: (cluster: string) => Promise<readonly Claim[]>
   readonly log: Log
 }
@@ -36,7 +36,7 @@ interface PrivatePortsParts extends PrivatePortsOptions {
 export class PrivatePorts implements Task {
   readonly name = 'private-ports'
   readonly period = 2000
-  readonly #parts: PrivatePortsParts
+  readonly #deps: PrivatePortsDeps
   readonly #changes = new Semaphore({ atOnce: 1 })
   readonly #starting = new Set<Claim>()
   /** Cached, so that an outage of the name service opens no port. */
@@ -44,13 +44,13 @@ export class PrivatePorts implements Task {
   /** Undefined until the plugins have listed their jobs. */
   #chains: string | undefined
 
-  constructor(parts: PrivatePortsParts) {
-    this.#parts = parts
+  constructor(deps: PrivatePortsDeps) {
+    this.#deps = deps
   }
 
   /** Removes the rules of ended jobs, and restores those that another program has removed. */
   async activate(): Promise<void> {
-    const { scope, table } = this.#parts
+    const { scope, table } = this.#deps
     if (this.#chains === '' && scope() === 'apps') return
     await this.#changes.take(async () => {
       const claims = await this.#claims().catch(() => undefined)
@@ -65,9 +65,9 @@ export class PrivatePorts implements Task {
     spec: JobSpec,
     start: (spec: JobSpec) => Promise<T>,
   ): Promise<T> {
-    const scope = this.#parts.clusters.includes(cluster) ? this.#parts.scope() : 'none'
+    const scope = this.#deps.clusters.includes(cluster) ? this.#deps.scope() : 'none'
     if (scope === 'none' || (scope === 'apps' && !wantsPort(spec))) return start(spec)
-    this.#uids.set(spec.user, (await this.#parts.uidOf(spec.user)) ?? this.#uids.get(spec.user))
+    this.#uids.set(spec.user, (await this.#deps.uidOf(spec.user)) ?? this.#uids.get(spec.user))
     const claimed = await this.#changes.take(() => this.#claim(spec))
     try {
       const job = await start(claimed)
@@ -81,7 +81,7 @@ export class PrivatePorts implements Task {
 
   /** Returns why this host cannot protect ports, or null. */
   async problem(): Promise<string | null> {
-    const { scope, table, trusted } = this.#parts
+    const { scope, table, trusted } = this.#deps
     const sample = { ports: new Map([[1, 1]]), owners: scope() === 'all' ? [1] : [], trusted }
     return table.check(chainsFor(sample)).then(() => null, errorMessage)
   }
@@ -94,15 +94,15 @@ export class PrivatePorts implements Task {
       this.#starting.add(claimed)
       return claimed
     } catch (error) {
-      this.#parts.log.warn({ err: error }, 'Cannot close the ports of a job to other accounts')
-      if (this.#parts.scope() !== 'all') return spec
+      this.#deps.log.warn({ err: error }, 'Cannot close the ports of a job to other accounts')
+      if (this.#deps.scope() !== 'all') return spec
       const text = `This server cannot close your ports to other accounts, as launcher.private_ports demands. ${errorMessage(error)} Please tell an administrator.`
       throw invalidRequest(text)
     }
   }
 
   async #claims(): Promise<readonly Claim[]> {
-    const { scope, clusters, liveJobs, uidOf } = this.#parts
+    const { scope, clusters, liveJobs, uidOf } = this.#deps
     if (scope() === 'none') return []
     // Read before the lists, so that a job that starts meanwhile is in one of the two.
     const starting = [...this.#starting]
@@ -116,7 +116,7 @@ export class PrivatePorts implements Task {
   }
 
   async #protect(claims: readonly Claim[]): Promise<void> {
-    const { scope, table, trusted } = this.#parts
+    const { scope, table, trusted } = this.#deps
     // The port of a deleted account is left to root.
     const ports = claims.flatMap((claim) =>
       portsOf(claim).map((port) => [port, this.#uids.get(claim.user) ?? 0] as const),
@@ -129,7 +129,7 @@ export class PrivatePorts implements Task {
   }
 
   #freePort(claims: readonly Claim[]): number {
-    const taken = new Set([...claims.flatMap(portsOf), ...this.#parts.listeningPorts()])
+    const taken = new Set([...claims.flatMap(portsOf), ...this.#deps.listeningPorts()])
     const free = APP_PORTS.filter((port) => !taken.has(port))
     const port = free[randomInt(free.length || 1)]
     if (port === undefined) throw new Error(`All ports from ${APP_PORTS[0]} are in use.`)

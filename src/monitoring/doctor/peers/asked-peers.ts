@@ -40,8 +40,8 @@ export class AskedPeers {
   readonly unreached: readonly { readonly peer: NodeRow; readonly way: Reach }[]
   readonly #client: PeerClient
 
-  private constructor(parts: Survey & { name: string; client: PeerClient }) {
-    const { name, nodes, ways, client } = parts
+  private constructor(deps: Survey & { name: string; client: PeerClient }) {
+    const { name, nodes, ways, client } = deps
     const online = nodes.filter(({ leased, leftAt }) => leased && leftAt === null)
     this.name = name
     this.own = online.find((node) => node.name === name)
@@ -57,13 +57,13 @@ export class AskedPeers {
   }
 
   /** Finds the nodes. Throws a CheckSkipped if there is no cluster, or if this node cannot talk to it. */
-  static async of(parts: {
+  static async of(deps: {
     readonly config: Config
     readonly node: string | undefined
     readonly database: () => Promise<Database>
     readonly clusterKey: () => Promise<ClusterKey>
   }): Promise<AskedPeers> {
-    const { config, node, database, clusterKey } = parts
+    const { config, node, database, clusterKey } = deps
     if (!config.cluster.enabled)
       throw new CheckSkipped('This node does not belong to a cluster (cluster.enabled).')
     const name = node ?? hostname()

@@ -67,8 +67,8 @@ export function ActionBar({
   )
 }
 
-function Action(parts: { label: string; icon: Icon; onClick: () => void }): ReactNode {
-  const { label, icon: Picture, onClick } = parts
+function Action(deps: { label: string; icon: Icon; onClick: () => void }): ReactNode {
+  const { label, icon: Picture, onClick } = deps
   return (
     <SmallButton aria-label={label} title={label} onClick={onClick}>
       <Picture size={18} aria-hidden />

@@ -37,7 +37,7 @@ interface Item extends Upload {
   readonly stop: AbortController
 }
 
-interface UploadQueueParts {
+interface UploadQueueDeps {
   readonly api: Pick<Api, 'request'>
   /** Sends one part; replaced in tests. */
   readonly send?: typeof sendPart
@@ -46,7 +46,7 @@ interface UploadQueueParts {
 
 /** Uploads files in the background, and continues each after a lost connection, also on another node. */
 export class UploadQueue {
-  readonly #parts: UploadQueueParts
+  readonly #deps: UploadQueueDeps
   readonly #listeners = new Set<() => void>()
   readonly #doneListeners = new Set<() => void>()
   /** All uploads in their order. The groups of keys below spare a search among thousands of files. */
@@ -57,8 +57,8 @@ export class UploadQueue {
   #list: readonly Item[] | undefined
   #lastKey = 0
 
-  constructor(parts: UploadQueueParts) {
-    this.#parts = parts
+  constructor(deps: UploadQueueDeps) {
+    this.#deps = deps
   }
 
   /** All uploads since the list was last cleared, as a new array after each change. */
@@ -114,7 +114,7 @@ export class UploadQueue {
     for (const item of removed) {
       item.stop.abort()
       if (item.state === 'done' || item.state === 'waiting' || item.state === 'exists') continue
-      void this.#parts.api.request('DELETE', addressOf(item)).catch(() => undefined)
+      void this.#deps.api.request('DELETE', addressOf(item)).catch(() => undefined)
     }
     this.#next()
   }
@@ -144,7 +144,7 @@ export class UploadQueue {
   }
 
   async #sendAll(item: Item): Promise<void> {
-    const { send = sendPart, pause = wait } = this.#parts
+    const { send = sendPart, pause = wait } = this.#deps
     const { file, size, stop } = item
     // Only a large file can have a part on the server that is worth asking for.
     let offset: number | null = size > PART_BYTES ? null : 0
@@ -177,7 +177,7 @@ export class UploadQueue {
   }
 
   async #offsetOf(item: Item): Promise<number> {
-    const { offset } = await this.#parts.api.request<{ offset: number }>('GET', addressOf(item))
+    const { offset } = await this.#deps.api.request<{ offset: number }>('GET', addressOf(item))
     this.#change(item, { sent: offset })
     return offset
   }

@@ -46,7 +46,7 @@ export function JobPage({ id }: { id: string }): ReactNode {
         {job !== undefined && <JobButtons job={job} />}
       </Group>
       {missing && <MissingJob />}
-      {job !== undefined && <JobParts job={job} />}
+      {job !== undefined && <JobDeps job={job} />}
       {job === undefined && error === null && <Skeleton height={320} radius="md" />}
       {job === undefined && error !== null && !missing && (
         <LoadProblem title="The job could not be loaded" error={error} onRetry={refetch} />
@@ -56,7 +56,7 @@ export function JobPage({ id }: { id: string }): ReactNode {
   )
 }
 
-function JobParts({ job }: { job: JobView }): ReactNode {
+function JobDeps({ job }: { job: JobView }): ReactNode {
   const now = useNow(10_000)
   const reason = reasonOf(job, now)
   const me = useMe().data

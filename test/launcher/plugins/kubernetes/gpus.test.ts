@@ -1,7 +1,7 @@
 import t from 'tap'
 import { clusterAnswer } from '../../../../src/launcher/plugins/kubernetes/cluster-features.ts'
 import { strictly } from '../../../fixtures/strictly.ts'
-import { partsOf, templateOf } from './fixtures/pod-templates.ts'
+import { depsOf, templateOf } from './fixtures/pod-templates.ts'
 
 const PODS = '[pods."*"]\nimages = ["a"]\n'
 const TYPES = `
@@ -31,7 +31,7 @@ t.test('the settings alone say which GPUs a queue has', async (t) => {
     [`${PODS}${TYPES}[queues.big]\nnode_selector = { pool = "a100" }`, [{ type: 'a100', max: 4 }]],
   ]
   for (const [toml, ...queues] of cases) {
-    const { settings, config } = partsOf(toml)
+    const { settings, config } = depsOf(toml)
     const offers = { queues: queues.map((gpus) => ({ gpus })) }
     t.match(clusterAnswer(settings, config), strictly({ offers }), toml)
   }

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { clusterAnswer } from '../../../../src/launcher/plugins/kubernetes/cluster-features.ts'
 import { strictly } from '../../../fixtures/strictly.ts'
-import { partsOf } from './fixtures/pod-templates.ts'
+import { depsOf } from './fixtures/pod-templates.ts'
 
 const SETTINGS = `
 images.python = { title = "Python 3", ides = ["jupyterlab", "vscode"] }
@@ -11,8 +11,7 @@ images = ["python", "r"]
 default_cpus = 2`
 
 const imageOf = (ide: string | null, image = '') =>
-  partsOf(SETTINGS, { tags: ide === null ? [] : [`ide:${ide}`], container: { image } }).choices
-    .image
+  depsOf(SETTINGS, { tags: ide === null ? [] : [`ide:${ide}`], container: { image } }).choices.image
 
 t.test('a session gets the first image that has its IDE, and a job the first one', async (t) => {
   t.strictSame([imageOf('rstudio'), imageOf('vscode'), imageOf(null)], ['r', 'python', 'python'])
@@ -27,7 +26,7 @@ t.test('an image without the IDE is refused with the images that have it', async
 })
 
 t.test('the cluster offers the titles and IDEs of images, and its defaults', async (t) => {
-  const { settings, config } = partsOf(SETTINGS)
+  const { settings, config } = depsOf(SETTINGS)
   t.match(
     clusterAnswer(settings, config),
     strictly({

@@ -5,7 +5,7 @@ import { MARKS } from '../../../../src/launcher/plugins/kubernetes/labels.ts'
 import { jobManifest } from '../../../../src/launcher/plugins/kubernetes/manifests.ts'
 import { apiJob, apiPod } from '../../../../src/launcher/plugins/kubernetes/objects.ts'
 import { silent } from '../../../fixtures/silent-log.ts'
-import { partsOf } from './fixtures/pod-templates.ts'
+import { depsOf } from './fixtures/pod-templates.ts'
 
 const ID = 'atelier-1'
 const TIME = '2026-01-01T00:00:00Z'
@@ -20,7 +20,7 @@ const RUNNING = podIn({ running: { startedAt: TIME } })
 const DELETED = podIn({ terminated: { exitCode: 0 } }, { deletionTimestamp: TIME })
 
 function jobWith(annotations: object) {
-  const job = apiJob.parse(jobManifest(partsOf('[pods."*"]\nimages = ["a"]')))
+  const job = apiJob.parse(jobManifest(depsOf('[pods."*"]\nimages = ["a"]')))
   Object.assign(job.metadata.annotations, annotations)
   return apiJob.parse({ ...job, spec: { parallelism: 1 } })
 }

@@ -23,7 +23,7 @@ import { patched } from '../../../../src/launcher/plugins/kubernetes/pod-patch.t
 import { idOf } from '../../../../src/launcher/plugins/kubernetes/submission.ts'
 import { silent } from '../../../fixtures/silent-log.ts'
 import { strictly } from '../../../fixtures/strictly.ts'
-import { partsOf, submitted, templateOf } from './fixtures/pod-templates.ts'
+import { depsOf, submitted, templateOf } from './fixtures/pod-templates.ts'
 
 t.test("the user's own table wins, then the last group, then everybody's", async (t) => {
   const config = parseKubernetesConfig(`
@@ -163,7 +163,7 @@ t.test('a pod can start with the Secret of another node, whose variables differ'
   })
   const toml = '[pods."*"]\nimages = ["a"]'
   const { containers } = templateOf(toml, submission('FIRST', 'SECOND'))
-  const secret = secretManifest(partsOf(toml, submission('SECOND', 'THIRD')), 'uid')
+  const secret = secretManifest(depsOf(toml, submission('SECOND', 'THIRD')), 'uid')
   const { data } = secret as { readonly data: Readonly<Record<string, string>> }
   const [container] = containers as readonly { readonly env: readonly Variable[] }[]
   const values = container?.env.map(({ name, valueFrom: { secretKeyRef } }) => {
@@ -233,7 +233,7 @@ t.test('autoscalers may evict only helpers', async (t) => {
       'cluster-autoscaler.kubernetes.io/safe-to-evict': String(isHelper),
       'karpenter.sh/do-not-disrupt': String(!isHelper),
     }
-    t.match(jobManifest(partsOf('[pods."*"]\nimages = ["a"]', { tags })), {
+    t.match(jobManifest(depsOf('[pods."*"]\nimages = ["a"]', { tags })), {
       spec: { template: { metadata: { annotations } } },
     })
   }
@@ -277,7 +277,7 @@ t.test('a job is running although its pod was reported long before the job', asy
   const status = { phase: 'Running', containerStatuses: [{ name: 'job', state }] }
   table.seePod(apiPod.parse({ metadata, status }))
   table.clean()
-  const manifest = jobManifest(partsOf('[pods."*"]\nimages = ["a"]')) as { metadata: object }
+  const manifest = jobManifest(depsOf('[pods."*"]\nimages = ["a"]')) as { metadata: object }
   table.seeJob(apiJob.parse({ ...manifest, spec: { parallelism: 1 } }))
   t.match(table.get('atelier-1'), { record: { status: 'Running' } })
 })

@@ -4,7 +4,7 @@ import { userLabels } from '../../../../src/launcher/plugins/kubernetes/labels.t
 import { parseKubernetesConfig } from '../../../../src/launcher/plugins/kubernetes/plugin-config.ts'
 import { homeWarning, storageOf } from '../../../../src/launcher/plugins/kubernetes/user-mounts.ts'
 import { strictly } from '../../../fixtures/strictly.ts'
-import { ADA, partsOf, templateOf } from './fixtures/pod-templates.ts'
+import { ADA, depsOf, templateOf } from './fixtures/pod-templates.ts'
 
 const PODS = 'programs.image = "atelier"\n[pods."*"]\nimages = ["a"]\n'
 const HOMES = '{ path = "/home/{user}", claim = "homes", sub_path = "{user}", create_home = true }'
@@ -78,7 +78,7 @@ t.test(
 )
 
 t.test('a home that keeps no files has a warning', async (t) => {
-  const warningOf = (keys: string) => homeWarning(partsOf(PODS + keys).settings, ADA)
+  const warningOf = (keys: string) => homeWarning(depsOf(PODS + keys).settings, ADA)
   t.match(warningOf('mounts = [{ path = "/data", claim = "data" }]'), /home\/ada is temporary/)
   t.match(warningOf('mounts = [{ path = "/home", empty = true }]'), /is temporary/)
   t.match(warningOf('mounts = [{ path = "/home", claim = "c", read_only = true }]'), /is read-only/)
@@ -99,7 +99,7 @@ t.test('the plugin names each place that keeps files under the name of a user', 
       'the volume claim scratch-ada',
     ],
   ] as const) {
-    const { settings } = partsOf(PODS + keys)
+    const { settings } = depsOf(PODS + keys)
     for (const home of [ADA.home, undefined])
       t.strictSame(storageOf(settings, 'ada', home), places, keys)
   }

@@ -153,14 +153,14 @@ function front({ network }: TestCluster): TestHost {
 /** Starts load balancers on a server of their own, with the system settings that we ship. */
 async function startFronts(
   t: Test,
-  parts: {
+  deps: {
     readonly cluster: TestCluster
     readonly user: ApiUser
     readonly nodes: readonly [TestNode, TestNode]
     readonly balancers: readonly Balancer[]
   },
 ) {
-  const { cluster, user, nodes, balancers } = parts
+  const { cluster, user, nodes, balancers } = deps
   const host = front(cluster)
   const [program = '', ...args] = commandOn(host, ['/usr/sbin/sysctl', '--load', SYSCTL])
   execFileSync(program, args, { stdio: 'pipe' })

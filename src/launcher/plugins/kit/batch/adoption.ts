@@ -7,10 +7,10 @@ import type { AccountCommands } from './commands.ts'
 import { CANCELED, type FolderState } from './folder-state.ts'
 import { silentFolder } from './folders.ts'
 import { fitsKey, uidOf } from './job-id.ts'
-import { type BatchParts, searchId } from './parts.ts'
+import { type BatchDeps, searchId } from './parts.ts'
 import { type BatchRecord, LOST, recordFields } from './record.ts'
 
-type AdoptionParts = Pick<BatchParts, 'system' | 'accounts' | 'folders' | 'log'> & {
+type AdoptionDeps = Pick<BatchDeps, 'system' | 'accounts' | 'folders' | 'log'> & {
   readonly commands: AccountCommands
 }
 
@@ -18,28 +18,25 @@ type AdoptionParts = Pick<BatchParts, 'system' | 'accounts' | 'folders' | 'log'>
  * Returns the record of a job that another Launcher has submitted, from the job's folder. Returns undefined if there is no such
  * job or its submission was abandoned. Throws if that is unknown, because a node would give up a job that is not found.
  */
-export async function findRecord(
-  parts: AdoptionParts,
-  id: string,
-): Promise<BatchRecord | undefined> {
-  const account = await ownerOf(parts, id)
+export async function findRecord(deps: AdoptionDeps, id: string): Promise<BatchRecord | undefined> {
+  const account = await ownerOf(deps, id)
   if (account === undefined) return undefined
-  const path = parts.folders.pathOf(account, id)
-  const folder = await parts.folders.inspect({ account, folder: path })
+  const path = deps.folders.pathOf(account, id)
+  const folder = await deps.folders.inspect({ account, folder: path })
   if (folder === undefined) throw silentFolder(path)
   if (folder.attempt === undefined && !folder.hasBegun) return undefined
   const job = adoptedRecord({ id, folder: path }, account, folder)
-  const batchId = folder.attempt === CANCELED ? LOST : (job.batchId ?? (await searchId(parts, job)))
+  const batchId = folder.attempt === CANCELED ? LOST : (job.batchId ?? (await searchId(deps, job)))
   return batchId === undefined ? undefined : { ...job, batchId }
 }
 
-async function ownerOf(parts: AdoptionParts, id: string): Promise<Account | undefined> {
+async function ownerOf(deps: AdoptionDeps, id: string): Promise<Account | undefined> {
   const uid = uidOf(id)
   if (uid === undefined) return undefined
-  const { stdout } = await parts.commands.run(['getent', 'passwd', String(uid)])
+  const { stdout } = await deps.commands.run(['getent', 'passwd', String(uid)])
   const name = parsePasswd(stdout)?.name
   if (name === undefined) return undefined
-  const account = await parts.accounts.find(name).catch((error: unknown) => {
+  const account = await deps.accounts.find(name).catch((error: unknown) => {
     if (!(error instanceof PluginError)) throw error
     return undefined
   })

@@ -4,7 +4,7 @@ import { invalidRequest, PLUGIN_ERROR, PluginError } from '../../../service/plug
 import type { Operation, Status } from '../batch-system.ts'
 import { wrongState } from '../job-record.ts'
 import { CANCELED } from './folder-state.ts'
-import { type BatchParts, noAnswer, refusalOf } from './parts.ts'
+import { type BatchDeps, noAnswer, refusalOf } from './parts.ts'
 import { batchJobOf, type BatchRecord, LOST } from './record.ts'
 import type { JobUpdates } from './updates.ts'
 
@@ -23,15 +23,15 @@ const ALLOWED: Readonly<Record<Operation, readonly Status[]>> = {
 
 /** Controls jobs as their users. */
 export class JobControl {
-  readonly #parts: BatchParts & { readonly updates: JobUpdates }
+  readonly #deps: BatchDeps & { readonly updates: JobUpdates }
 
-  constructor(parts: BatchParts & { readonly updates: JobUpdates }) {
-    this.#parts = parts
+  constructor(deps: BatchDeps & { readonly updates: JobUpdates }) {
+    this.#deps = deps
   }
 
   /** Controls a job. Throws a PluginError if its state does not allow the operation, or if the batch system does not answer. */
   async control(id: string, operation: Operation): Promise<void> {
-    const { jobs, folders, poller } = this.#parts
+    const { jobs, folders, poller } = this.#deps
     const job = await this.#current(id)
     if (!ALLOWED[operation].includes(job.status)) throw wrongState(job.status, operation)
     if (operation === 'cancel') return this.#cancel(job)
@@ -53,12 +53,12 @@ export class JobControl {
     const { state } = job.tasks?.find(({ index }) => index === task) ?? {}
     if (state === undefined) throw invalidRequest(`The job has no task ${task}.`)
     if (!isFinalStatus(state)) await this.#send(job, 'stop', task)
-    this.#parts.poller.expectChange(id)
+    this.#deps.poller.expectChange(id)
   }
 
   /** Takes the permit first, so that the job cannot begin meanwhile and no Launcher submits it again. */
   async #cancel(job: BatchRecord): Promise<void> {
-    const { jobs, folders, updates } = this.#parts
+    const { jobs, folders, updates } = this.#deps
     const isTaken = await folders.movePermit(job, job.attempt, CANCELED)
     if (isTaken === false) {
       updates.doubt(job.id)
@@ -87,12 +87,12 @@ export class JobControl {
       if ((await this.#current(job.id)).status !== 'Running') return
       await delay(SUSPEND_EVERY)
     }
-    const message = `${this.#parts.system.name} did not suspend the job.`
+    const message = `${this.#deps.system.name} did not suspend the job.`
     throw new PluginError(PLUGIN_ERROR.controlFailure, message)
   }
 
   async #current(id: string): Promise<BatchRecord> {
-    const { system, jobs, poller } = this.#parts
+    const { system, jobs, poller } = this.#deps
     if (!(await poller.refresh())) throw noAnswer(system)
     const job = jobs.get(id)
     if (job !== undefined) return job
@@ -100,7 +100,7 @@ export class JobControl {
   }
 
   async #send(job: BatchRecord, operation: Operation, task?: number): Promise<void> {
-    const { system, updates, log } = this.#parts
+    const { system, updates, log } = this.#deps
     // The id of a job that is not listed may belong to another job by now.
     if (job.batchId === LOST || updates.hasVanished(job.id)) return
     await system

@@ -23,7 +23,7 @@ const TRIES_HERE = 12
 /** The longest pause if the compute node does not have the file either, in ms. Each attempt is work for the batch system. */
 const LONGEST_PAUSE = 30_000
 
-export interface StreamParts {
+export interface StreamDeps {
   readonly system: Pick<BatchSystem, 'inside' | 'idVariable'>
   readonly jobs: BatchJobs
   readonly commands: AccountCommands
@@ -31,14 +31,14 @@ export interface StreamParts {
 
 /** Streams the output of jobs from their files in the homes. */
 export class JobOutput implements OutputSource {
-  readonly #parts: StreamParts
+  readonly #deps: StreamDeps
 
-  constructor(parts: StreamParts) {
-    this.#parts = parts
+  constructor(deps: StreamDeps) {
+    this.#deps = deps
   }
 
   async send(request: RequestOf<6>, answer: OutputAnswer): Promise<void> {
-    const job = this.#parts.jobs.find(request)
+    const job = this.#deps.jobs.find(request)
     // A job may write both outputs to the same file, which is read only once.
     const types = outputTypes(request).slice(0, job.stdout === job.stderr ? 1 : 2)
     if (request.tailBytes !== undefined) {
@@ -88,12 +88,12 @@ export class JobOutput implements OutputSource {
     const decoder = new OutputDecoder()
     const end = this.#when(found, closed, (now) => isFinalStatus(stateOf(now, task)))
     const file = task === undefined ? found[type] : `${found[type]}-${task}`
-    const mayBeAway = task === undefined && 'inside' in this.#parts.system
+    const mayBeAway = task === undefined && 'inside' in this.#deps.system
     let position = 0
     let tries = 0
     let pause = RETRY_AFTER
     try {
-      const job = (await this.#parts.jobs.whenBegun(found.id, end.signal)) ?? found
+      const job = (await this.#deps.jobs.whenBegun(found.id, end.signal)) ?? found
       for (let isLast = false; !isLast && !closed.aborted; tries++) {
         isLast = end.signal.aborted
         const from = `--bytes=+${position + 1}`
@@ -122,7 +122,7 @@ export class JobOutput implements OutputSource {
 
   /** Reports when the job writes its exit code, so that a stream ends soon even if the batch system is rarely asked. */
   async #awaitExit(job: BatchRecord, closed: AbortSignal): Promise<void> {
-    const { jobs } = this.#parts
+    const { jobs } = this.#deps
     const end = this.#when(job, closed, ({ status }) => isFinalStatus(status))
     try {
       if ((await jobs.whenBegun(job.id, end.signal)) === undefined) return
@@ -161,7 +161,7 @@ export class JobOutput implements OutputSource {
     signal: AbortSignal,
     where: 'here' | 'there' = 'here',
   ): AsyncGenerator<Buffer> {
-    const { system, commands } = this.#parts
+    const { system, commands } = this.#deps
     const words = ['tail', ...args, '--', file]
     const inside = where === 'there' ? system.inside?.(batchJobOf(job), words) : undefined
     const tail = commands.start(inside ?? { words }, accountOf(job))
@@ -185,7 +185,7 @@ export class JobOutput implements OutputSource {
   }
 
   #current(job: BatchRecord): BatchRecord {
-    return this.#parts.jobs.find({ jobId: job.id, username: '*' })
+    return this.#deps.jobs.find({ jobId: job.id, username: '*' })
   }
 
   /** Returns a signal that is aborted when the job meets the condition or `closed` is aborted. */
@@ -201,7 +201,7 @@ export class JobOutput implements OutputSource {
       if (closed.aborted || (now.id === job.id && isMet(now))) abort()
     }
     check(this.#current(job))
-    const unlisten = this.#parts.jobs.listen(check)
+    const unlisten = this.#deps.jobs.listen(check)
     return {
       signal: end.signal,
       stop: () => {

@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline'
 import type { Log } from '../../../../log.ts'
 import { PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
 import { cpuPercent, cpuSeconds } from '../processes.ts'
-import type { StreamParts } from './job-output.ts'
+import type { StreamDeps } from './job-output.ts'
 import { accountOf, isArray } from './record.ts'
 import { programText } from '../../../../system/program-text.ts'
 import type { ReportUsage, UsageMeter } from '../usage-streams.ts'
@@ -21,16 +21,16 @@ interface Measurement {
  * the figures of batch systems are missing on some clusters and up to a minute old on others.
  */
 export class JobUsage implements UsageMeter {
-  readonly #parts: StreamParts & { readonly log: Log }
+  readonly #deps: StreamDeps & { readonly log: Log }
   readonly #measured = new Map<string, Measurement>()
 
-  constructor(parts: StreamParts & { readonly log: Log }) {
-    this.#parts = parts
+  constructor(deps: StreamDeps & { readonly log: Log }) {
+    this.#deps = deps
   }
 
   start(id: string, report: ReportUsage): void {
-    const job = this.#parts.jobs.find({ jobId: id, username: '*' })
-    if (this.#parts.system.idVariable === undefined) {
+    const job = this.#deps.jobs.find({ jobId: id, username: '*' })
+    if (this.#deps.system.idVariable === undefined) {
       throw new PluginError(PLUGIN_ERROR.notSupported, 'This plugin cannot measure resource usage.')
     }
     if (isArray(job))
@@ -54,16 +54,13 @@ export class JobUsage implements UsageMeter {
     const measurement: Measurement = { end: new AbortController(), before: undefined }
     this.#measured.set(id, measurement)
     const { signal } = measurement.end
-    const job = await this.#parts.jobs.whenBegun(id, signal)
+    const job = await this.#deps.jobs.whenBegun(id, signal)
     if (job === undefined || signal.aborted) return
     const words = ['bash', '-c', FOLLOW, 'bash', join(job.folder, 'usage')]
-    const process = this.#parts.commands.start({ words }, accountOf(job))
+    const process = this.#deps.commands.start({ words }, accountOf(job))
     signal.addEventListener('abort', () => process.kill('SIGKILL'), { once: true })
     process.on('error', (error) => {
-      this.#parts.log.warn(
-        { err: error, job: job.id },
-        'Cannot measure the resource usage of a job',
-      )
+      this.#deps.log.warn({ err: error, job: job.id }, 'Cannot measure the resource usage of a job')
     })
     createInterface({ input: process.stdout }).on('line', (line) => {
       const usage = usageAnswer(line, measurement)

@@ -14,7 +14,7 @@ import type { AccountCommands } from './commands.ts'
 import { JobControl } from './control.ts'
 import { permitOf } from './folder-state.ts'
 import { JobFolders } from './folders.ts'
-import { type BatchParts, noAnswer } from './parts.ts'
+import { type BatchDeps, noAnswer } from './parts.ts'
 import { Poller } from './poller.ts'
 import type { BatchRecord } from './record.ts'
 import { JobSubmission } from './submission.ts'
@@ -28,7 +28,7 @@ const END_WITHIN = 60_000
 /** The time between two searches for expired jobs, in ms. */
 const EXPIRE_EVERY = 60_000
 
-interface BatchJobsParts extends Pick<BatchParts, 'system' | 'accounts' | 'log'> {
+interface BatchJobsDeps extends Pick<BatchDeps, 'system' | 'accounts' | 'log'> {
   /** Runs the programs that access homes. These may not respond, so the batch system has its own. */
   readonly commands: AccountCommands
   readonly scratchPath: string
@@ -45,7 +45,7 @@ interface BatchJobsParts extends Pick<BatchParts, 'system' | 'accounts' | 'log'>
  * Launcher sees a job once the batch system has confirmed it.
  */
 export class BatchJobs {
-  readonly #parts: BatchJobsParts & BatchParts
+  readonly #deps: BatchJobsDeps & BatchDeps
   readonly #lock: ScratchLock
   readonly #updates: JobUpdates
   readonly #submission: JobSubmission
@@ -55,29 +55,29 @@ export class BatchJobs {
   #expiryMs: number
   #expiries: NodeJS.Timeout | undefined
 
-  constructor(given: BatchJobsParts) {
+  constructor(given: BatchJobsDeps) {
     const { system, scratchPath, commands, interval, umask, log } = given
     const jobs = new JobTable({ path: join(scratchPath, 'jobs'), log })
     const folders = new JobFolders({ commands, name: system.name })
     const poller = new Poller({ jobs, look: () => this.#updates.look(), interval, log })
-    const parts = { ...given, jobs, folders, poller }
-    this.#parts = parts
+    const deps = { ...given, jobs, folders, poller }
+    this.#deps = deps
     this.#expiryMs = given.expiryMs
     this.#lock = new ScratchLock({ directory: scratchPath })
     this.#submission = new JobSubmission({
-      ...parts,
+      ...deps,
       scriptOf: (job, request, options) =>
         scriptOf(job, request, { ...options, umask, idVariable: system.idVariable }),
       recall: (jobId) => this.recall({ jobId }),
       doubt: (id) => this.#updates.doubt(id),
     })
-    this.#updates = new JobUpdates({ ...parts, submission: this.#submission })
-    this.#control = new JobControl({ ...parts, updates: this.#updates })
+    this.#updates = new JobUpdates({ ...deps, submission: this.#submission })
+    this.#control = new JobControl({ ...deps, updates: this.#updates })
   }
 
   /** Loads the jobs from disk and starts to follow them. */
   async start(): Promise<void> {
-    const { accounts, scratchPath, jobs } = this.#parts
+    const { accounts, scratchPath, jobs } = this.#deps
     await accounts.start()
     mkdirSync(scratchPath, { recursive: true, mode: 0o700 })
     await this.#lock.take()
@@ -91,7 +91,7 @@ export class BatchJobs {
   /** Stops following the jobs, which keep running. */
   stop(): void {
     clearInterval(this.#expiries)
-    this.#parts.poller.stop()
+    this.#deps.poller.stop()
     this.#lock.release()
   }
 
@@ -102,21 +102,21 @@ export class BatchJobs {
 
   /** Calls `listener` after each change of a job, until the returned function is called. */
   listen(listener: (job: BatchRecord) => void): () => void {
-    return this.#parts.jobs.listen((job) => {
+    return this.#deps.jobs.listen((job) => {
       if (this.#isVisible(job)) listener(job)
     })
   }
 
   /** Returns a job if the requesting user may see it. Otherwise throws a PluginError. */
   find({ jobId, username }: JobRequest): BatchRecord {
-    const job = this.#parts.jobs.get(jobId)
+    const job = this.#deps.jobs.get(jobId)
     if (job !== undefined && this.#isVisible(job) && maySee({ username }, job.user)) return job
     throw jobNotFound()
   }
 
   /** Returns one job, or with the id `*` all jobs that the requesting user may see. Throws a PluginError like `find`. */
   requested(request: JobRequest): BatchRecord[] {
-    const { jobs, poller } = this.#parts
+    const { jobs, poller } = this.#deps
     if (request.jobId === '*') {
       return jobs.list().filter((job) => this.#isVisible(job) && maySee(request, job.user))
     }
@@ -130,7 +130,7 @@ export class BatchJobs {
    * never notices that a node has lost a job if the job has steps.
    */
   async whenBegun(id: string, signal: AbortSignal): Promise<BatchRecord | undefined> {
-    const { jobs, folders } = this.#parts
+    const { jobs, folders } = this.#deps
     for (let pause = 100; !signal.aborted;) {
       const job = jobs.get(id)
       if (job === undefined) return undefined
@@ -146,13 +146,13 @@ export class BatchJobs {
 
   /** Asks the batch system soon, because the program of a job has ended. */
   expectEnd(id: string): void {
-    this.#parts.poller.expectChange(id)
+    this.#deps.poller.expectChange(id)
     setTimeout(() => this.#updates.doubt(id), END_WITHIN).unref()
   }
 
   /** Loads a job of another Launcher, if there is one with this id. Throws a PluginError if that is unknown. */
   async recall({ jobId }: Pick<JobRequest, 'jobId'>): Promise<void> {
-    const { jobs, poller } = this.#parts
+    const { jobs, poller } = this.#deps
     const running = this.#recalling.get(jobId)
     if (running !== undefined || jobs.get(jobId) !== undefined) return running
     const recalled = this.#adopt(jobId).finally(() => this.#recalling.delete(jobId))
@@ -182,7 +182,7 @@ export class BatchJobs {
 
   /** Updates all jobs now. Resolves with false if the batch system did not answer, which changes nothing. */
   refresh(): Promise<boolean> {
-    return this.#parts.poller.refresh()
+    return this.#deps.poller.refresh()
   }
 
   #isVisible({ id, batchId }: BatchRecord): boolean {
@@ -190,8 +190,8 @@ export class BatchJobs {
   }
 
   async #adopt(id: string): Promise<void> {
-    const { system, jobs } = this.#parts
-    const job = await findRecord(this.#parts, id)
+    const { system, jobs } = this.#deps
+    const job = await findRecord(this.#deps, id)
     if (job === undefined || jobs.get(id) !== undefined) return
     jobs.add(job)
     this.#updates.doubt(id)
@@ -201,7 +201,7 @@ export class BatchJobs {
   }
 
   #expire(): void {
-    const { jobs, folders, log } = this.#parts
+    const { jobs, folders, log } = this.#deps
     for (const job of jobs.list()) {
       if (!hasExpired(job, this.#expiryMs)) continue
       jobs.forget(job.id)

@@ -10,7 +10,7 @@ import { accountOf, type BatchRecord, hasOwner } from './record.ts'
 import type { JobTable } from './table.ts'
 
 /** What the classes that manage the life of jobs share. */
-export interface BatchParts {
+export interface BatchDeps {
   readonly system: BatchSystem<SubmittedJob>
   readonly accounts: JobAccounts
   readonly jobs: JobTable
@@ -33,7 +33,7 @@ export function refusalOf(error: unknown): PluginError | undefined {
 
 /** Returns the id of an attempt to submit a job, by its mark. Throws a PluginError if the batch system does not answer. */
 export async function searchId(
-  { system, log }: Pick<BatchParts, 'system' | 'log'>,
+  { system, log }: Pick<BatchDeps, 'system' | 'log'>,
   job: BatchRecord,
 ): Promise<string | undefined> {
   const found = await system.search?.(accountOf(job)).catch((error: unknown) => {

@@ -3,7 +3,7 @@ import { isFinalStatus } from '../../../service/job.ts'
 import { pauseOf } from './schedule.ts'
 import type { JobTable } from './table.ts'
 
-interface PollerParts {
+interface PollerDeps {
   readonly jobs: JobTable
   /** Updates all jobs. Resolves with how long the batch system took, in ms, or with undefined if it did not answer. */
   readonly look: () => Promise<number | undefined>
@@ -14,7 +14,7 @@ interface PollerParts {
 
 /** Runs the looks at the batch system: one at a time, on request and by the schedule. */
 export class Poller {
-  readonly #parts: PollerParts
+  readonly #deps: PollerDeps
   /** When something last happened that is likely to change a job. */
   readonly #events = new Map<string, number>()
   #timer: NodeJS.Timeout | undefined
@@ -26,8 +26,8 @@ export class Poller {
   #isAsked = false
   #isStopped = false
 
-  constructor(parts: PollerParts) {
-    this.#parts = parts
+  constructor(deps: PollerDeps) {
+    this.#deps = deps
   }
 
   /** Updates all jobs now. Resolves with false if the batch system did not answer, which changes nothing. */
@@ -61,8 +61,8 @@ export class Poller {
   async #look(): Promise<boolean> {
     clearTimeout(this.#timer)
     this.#isAsked = false
-    const answerMs = await this.#parts.look().catch((error: unknown) => {
-      this.#parts.log.error({ err: error }, 'Cannot update the jobs')
+    const answerMs = await this.#deps.look().catch((error: unknown) => {
+      this.#deps.log.error({ err: error }, 'Cannot update the jobs')
       return undefined
     })
     this.#lookedAt = performance.now()
@@ -77,7 +77,7 @@ export class Poller {
     clearTimeout(this.#timer)
     if (this.#isStopped || this.#current !== undefined) return
     const now = performance.now()
-    const active = this.#parts.jobs.list().filter(({ status }) => !isFinalStatus(status))
+    const active = this.#deps.jobs.list().filter(({ status }) => !isFinalStatus(status))
     const ids = new Set(active.map(({ id }) => id))
     for (const id of this.#events.keys()) if (!ids.has(id)) this.#events.delete(id)
     const pause = pauseOf({
@@ -85,7 +85,7 @@ export class Poller {
         isWaiting: status === 'Pending',
         quietFor: now - (this.#events.get(id) ?? Number.NEGATIVE_INFINITY),
       })),
-      interval: this.#parts.interval,
+      interval: this.#deps.interval,
       isAsked: this.#isAsked,
       answerMs: this.#answerMs,
       silentFor: now - (this.#silentSince ?? now),

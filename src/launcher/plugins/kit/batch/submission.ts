@@ -4,7 +4,7 @@ import { type SubmittedJob, submittedJob } from '../../../service/plugin-request
 import { type ScriptOptions, Unreachable } from '../batch-system.ts'
 import { describeJob } from './adoption.ts'
 import { markOf, newAttempt, newJobId } from './job-id.ts'
-import { type BatchParts, noAnswer, refusalOf, searchId } from './parts.ts'
+import { type BatchDeps, noAnswer, refusalOf, searchId } from './parts.ts'
 import { accountOf, type BatchRecord, LOST, newBatchRecord } from './record.ts'
 import { batchVariables, VARIABLES_FILE } from '../start/batch-script.ts'
 
@@ -13,7 +13,7 @@ const REPEATS_MOST = 3
 /** How long to wait for another Launcher that is submitting the same job, in ms. */
 const OTHER_LAUNCHER_MS = 1000
 
-interface JobSubmissionParts extends BatchParts {
+interface JobSubmissionDeps extends BatchDeps {
   /** Returns the script of a job. Throws a PluginError for an invalid job. */
   readonly scriptOf: (job: BatchRecord, request: SubmittedJob, options?: ScriptOptions) => string
   /** Loads a job of another Launcher. Throws a PluginError if it is unknown whether there is one. */
@@ -27,14 +27,14 @@ interface JobSubmissionParts extends BatchParts {
  * record is on disk before the batch system gets the job, and has no `batchId` until the batch system has confirmed it.
  */
 export class JobSubmission {
-  readonly #parts: JobSubmissionParts
+  readonly #deps: JobSubmissionDeps
   readonly #submitting = new Map<string, Promise<void>>()
   readonly #sending = new Set<string>()
   /** How many submissions of a job got no answer and were not found either. */
   readonly #unanswered = new Map<string, number>()
 
-  constructor(parts: JobSubmissionParts) {
-    this.#parts = parts
+  constructor(deps: JobSubmissionDeps) {
+    this.#deps = deps
   }
 
   /**
@@ -42,7 +42,7 @@ export class JobSubmission {
    * the job or does not answer. The Launcher repeats a submission without an answer, which returns the first job if it exists.
    */
   async submit(request: SubmittedJob): Promise<string> {
-    const { system, accounts, folders } = this.#parts
+    const { system, accounts, folders } = this.#deps
     const account = await accounts.find(request.user)
     const id = newJobId(account.uid, request)
     const place = { id, folder: folders.pathOf(account, id), runs: system.runs?.(request) }
@@ -63,8 +63,8 @@ export class JobSubmission {
    * that a submission that arrives late cannot run, and removes the job. Throws if the batch system does not answer.
    */
   async confirm(job: BatchRecord): Promise<void> {
-    const { system, jobs, folders } = this.#parts
-    const found = await searchId(this.#parts, job)
+    const { system, jobs, folders } = this.#deps
+    const found = await searchId(this.#deps, job)
     if (found !== undefined) return this.#note(job, found)
     const folder = await folders.inspect(job)
     if (folder?.batchId !== undefined) {
@@ -92,9 +92,9 @@ export class JobSubmission {
   }
 
   async #resubmit(job: BatchRecord, holder: string): Promise<string | undefined> {
-    const { system, folders, jobs, log } = this.#parts
+    const { system, folders, jobs, log } = this.#deps
     const held = { ...job, attempt: holder }
-    const found = await searchId(this.#parts, held)
+    const found = await searchId(this.#deps, held)
     if (found !== undefined && found !== job.batchId) return void (await this.#note(held, found))
     const stored = await folders.readSubmission(job)
     const attempt = newAttempt()
@@ -119,7 +119,7 @@ export class JobSubmission {
   }
 
   async #submitOnce(record: BatchRecord, request: SubmittedJob): Promise<void> {
-    const { system, folders, jobs, poller, log } = this.#parts
+    const { system, folders, jobs, poller, log } = this.#deps
     const { id } = record
     if (await this.#isKnown(id)) return
     if ((this.#unanswered.get(id) ?? 0) > REPEATS_MOST) {
@@ -155,7 +155,7 @@ export class JobSubmission {
   }
 
   async #send(job: BatchRecord, request: SubmittedJob): Promise<void> {
-    const { system, folders, scriptOf } = this.#parts
+    const { system, folders, scriptOf } = this.#deps
     const { stdout, stderr } = job
     const script = (options?: ScriptOptions) => scriptOf(job, request, options)
     const scriptFile = (options?: ScriptOptions) =>
@@ -169,7 +169,7 @@ export class JobSubmission {
   }
 
   async #note(job: BatchRecord, batchId: string, notice = ''): Promise<void> {
-    const { jobs, folders, poller, doubt } = this.#parts
+    const { jobs, folders, poller, doubt } = this.#deps
     const hasPermit = await folders.noteId(job, batchId)
     this.#unanswered.delete(job.id)
     jobs.change(job.id, { batchId, attempt: job.attempt, notice })
@@ -179,7 +179,7 @@ export class JobSubmission {
 
   /** Returns whether this Launcher already has the job. Throws a PluginError if that is not certain. */
   async #isKnown(id: string): Promise<boolean> {
-    const { system, jobs, poller } = this.#parts
+    const { system, jobs, poller } = this.#deps
     if (jobs.get(id)?.batchId === null) await poller.refresh()
     const known = jobs.get(id)
     if (known?.batchId === null) throw noAnswer(system)
@@ -191,7 +191,7 @@ export class JobSubmission {
    * Throws a PluginError if neither is certain.
    */
   async #isSubmittedElsewhere(record: BatchRecord): Promise<boolean> {
-    const { system, jobs, folders, recall } = this.#parts
+    const { system, jobs, folders, recall } = this.#deps
     const before = await folders.inspect(record)
     if (before?.batchId === undefined) await delay(OTHER_LAUNCHER_MS)
     await recall(record.id)

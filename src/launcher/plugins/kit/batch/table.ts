@@ -8,25 +8,25 @@ const ENDING = '.json'
 
 /** The records of all jobs, in memory and in one file each, accessible only to us. */
 export class JobTable {
-  readonly #parts
+  readonly #deps
   readonly #jobs = new Map<string, BatchRecord>()
   readonly #listeners = new Set<(job: BatchRecord) => void>()
 
-  constructor(parts: { path: string; log: Log }) {
-    this.#parts = parts
+  constructor(deps: { path: string; log: Log }) {
+    this.#deps = deps
   }
 
   /** Reads all records from disk. Unreadable ones stay in place. */
   load(): void {
-    mkdirSync(this.#parts.path, { recursive: true, mode: 0o700 })
-    for (const file of readdirSync(this.#parts.path).filter((name) => name.endsWith(ENDING))) {
+    mkdirSync(this.#deps.path, { recursive: true, mode: 0o700 })
+    for (const file of readdirSync(this.#deps.path).filter((name) => name.endsWith(ENDING))) {
       try {
-        discardDraft(join(this.#parts.path, file))
-        const text = readFileSync(join(this.#parts.path, file), 'utf8')
+        discardDraft(join(this.#deps.path, file))
+        const text = readFileSync(join(this.#deps.path, file), 'utf8')
         const record = batchRecord.parse(JSON.parse(text))
         this.#jobs.set(record.id, record)
       } catch (error) {
-        this.#parts.log.error({ err: error, file }, 'Cannot read the record of a job')
+        this.#deps.log.error({ err: error, file }, 'Cannot read the record of a job')
       }
     }
   }
@@ -63,7 +63,7 @@ export class JobTable {
       this.#save(changed)
     } catch (error) {
       // A full disk must not hide the change. After a restart, the next look detects it again.
-      this.#parts.log.error({ err: error, job: id }, 'Cannot save the record of a job')
+      this.#deps.log.error({ err: error, job: id }, 'Cannot save the record of a job')
     }
     for (const listener of this.#listeners) listener(changed)
   }
@@ -78,6 +78,6 @@ export class JobTable {
   }
 
   #file(id: string): string {
-    return join(this.#parts.path, `${id}${ENDING}`)
+    return join(this.#deps.path, `${id}${ENDING}`)
   }
 }

@@ -4,7 +4,7 @@ import { isFinalStatus } from '../../../service/job.ts'
 import type { ListedJob } from '../batch-system.ts'
 import { CANCELED } from './folder-state.ts'
 import { withNotices } from './notices.ts'
-import type { BatchParts } from './parts.ts'
+import type { BatchDeps } from './parts.ts'
 import { batchJobOf, type BatchRecord, isArray, isSameJob, LOST } from './record.ts'
 import { verdictOfRuns } from './runs.ts'
 import type { JobSubmission } from './submission.ts'
@@ -18,7 +18,7 @@ type Lookup = (job: BatchRecord) => readonly ListedJob[]
 
 /** Applies what the batch system says to the records. A request that fails proves nothing, so it changes no job. */
 export class JobUpdates {
-  readonly #parts: BatchParts & { readonly submission: JobSubmission }
+  readonly #deps: BatchDeps & { readonly submission: JobSubmission }
   /** Since when the verdict on a job has been waiting for a second look. */
   readonly #suspected = new Map<string, number>()
   /** The jobs whose folder must be read even if the batch system says that they wait or run. */
@@ -26,8 +26,8 @@ export class JobUpdates {
   #vanished: ReadonlySet<string> = new Set()
   #answers = true
 
-  constructor(parts: BatchParts & { readonly submission: JobSubmission }) {
-    this.#parts = parts
+  constructor(deps: BatchDeps & { readonly submission: JobSubmission }) {
+    this.#deps = deps
   }
 
   /** Reads the folder of a job at the next look, or the folders of all jobs. */
@@ -42,7 +42,7 @@ export class JobUpdates {
 
   /** Updates all jobs. Resolves with how long the batch system took, in ms, or with undefined if it did not answer. */
   async look(): Promise<number | undefined> {
-    const { system, submission } = this.#parts
+    const { system, submission } = this.#deps
     const active = this.#active().filter(({ id }) => !submission.isSending(id))
     const confirmed = active.filter(({ batchId }) => batchId !== null)
     const unconfirmed = active.filter(({ batchId }) => batchId === null)
@@ -67,13 +67,13 @@ export class JobUpdates {
 
   /** Changes the state of a job, unless it has ended. */
   async apply(id: string, state: JobState): Promise<void> {
-    const { jobs, folders } = this.#parts
+    const { jobs, folders } = this.#deps
     const job = jobs.get(id)
     if (job === undefined || isFinalStatus(job.status)) return
     const wasPending = job.status === 'Pending'
     if (state.status === 'Pending' && !wasPending) return
     const hasEnded = isFinalStatus(state.status)
-    const change = withNotices(job, changeOf(job, state), this.#parts.system.name)
+    const change = withNotices(job, changeOf(job, state), this.#deps.system.name)
     // A short job may have ended since the last look, but the Launcher expects each state.
     if (wasPending && hasEnded && state.host && state.status !== 'Canceled') {
       jobs.change(id, {
@@ -86,7 +86,7 @@ export class JobUpdates {
     }
     if (isNews(job, change)) jobs.change(id, change, hasEnded ? state.endsAt : undefined)
     // The next task is likely to begin.
-    if (!hasEnded && hasNewTasks(job, change)) this.#parts.poller.expectChange(id)
+    if (!hasEnded && hasNewTasks(job, change)) this.#deps.poller.expectChange(id)
     if (!hasEnded) return
     this.#doubted.delete(id)
     this.#suspected.delete(id)
@@ -94,11 +94,11 @@ export class JobUpdates {
   }
 
   #active(): BatchRecord[] {
-    return this.#parts.jobs.list().filter(({ status }) => !isFinalStatus(status))
+    return this.#deps.jobs.list().filter(({ status }) => !isFinalStatus(status))
   }
 
   async #update(job: BatchRecord, queue: Lookup, accounting: Lookup | undefined): Promise<void> {
-    const { system, jobs, folders, submission } = this.#parts
+    const { system, jobs, folders, submission } = this.#deps
     // The id of an array is also that of its last task, whose result is not the array's.
     const [result] = (isArray(job) ? undefined : accounting?.(job)) ?? []
     const hasResult = result?.status !== undefined && isFinalStatus(result.status)
@@ -124,7 +124,7 @@ export class JobUpdates {
   }
 
   async #act(job: BatchRecord, verdict: Verdict, { listed }: Findings): Promise<void> {
-    const { system, jobs, poller, submission, log } = this.#parts
+    const { system, jobs, poller, submission, log } = this.#deps
     const { id } = job
     if ('after' in verdict && !this.#isConfirmed(id, verdict.after)) return
     this.#suspected.delete(id)
@@ -150,12 +150,12 @@ export class JobUpdates {
     const since = this.#suspected.get(id)
     if (since !== undefined) return performance.now() - since >= after
     this.#suspected.set(id, performance.now())
-    this.#parts.poller.expectChange(id)
+    this.#deps.poller.expectChange(id)
     return false
   }
 
   #noteSilence(error: unknown): undefined {
-    const { system, log } = this.#parts
+    const { system, log } = this.#deps
     if (this.#answers) log.warn({ reason: errorMessage(error) }, `${system.name} does not answer`)
     this.#answers = false
   }
@@ -163,7 +163,7 @@ export class JobUpdates {
   #noteAnswer(): void {
     if (this.#answers) return
     this.#answers = true
-    this.#parts.log.info({}, `${this.#parts.system.name} answers again`)
+    this.#deps.log.info({}, `${this.#deps.system.name} answers again`)
     this.doubt()
   }
 }
@@ -171,7 +171,7 @@ export class JobUpdates {
 /** Asks about those jobs that have an id, if there are any. */
 async function lookup(
   jobs: readonly BatchRecord[],
-  ask: BatchParts['system']['list'],
+  ask: BatchDeps['system']['list'],
 ): Promise<Lookup> {
   const known = jobs.filter(({ batchId }) => batchId !== LOST).map(batchJobOf)
   const listed = known.length === 0 ? [] : await ask(known)

@@ -8,7 +8,7 @@ import type { DeviceCgroups } from './device-cgroups.ts'
 import type { GpuWatch } from './gpu-watch.ts'
 import type { Gpu } from './nvidia-smi.ts'
 
-interface GpuAssignmentsParts {
+interface GpuAssignmentsDeps {
   /** Without it, all GPUs are denied to all jobs, because another plugin of this server assigns them. */
   readonly watch:
     | Pick<GpuWatch, 'gpus' | 'problem' | 'start' | 'stop' | 'refreshOrGiveUp'>
@@ -22,28 +22,28 @@ interface GpuAssignmentsParts {
  * job's directory has its assignment, so the next plugin continues with the same ones.
  */
 export class GpuAssignments {
-  readonly #parts: GpuAssignmentsParts
+  readonly #deps: GpuAssignmentsDeps
   readonly #byJob = new Map<string, Assignment>()
   #alive: () => ReadonlySet<string> | undefined = () => undefined
   #denyProblem: string | null = null
 
-  constructor(parts: GpuAssignmentsParts) {
-    this.#parts = parts
+  constructor(deps: GpuAssignmentsDeps) {
+    this.#deps = deps
   }
 
   /** `alive` returns the ids of the jobs that have not ended; undefined while some may be unknown. */
   async start(alive: () => ReadonlySet<string> | undefined): Promise<void> {
     this.#alive = alive
-    this.#denyProblem = this.#parts.cgroups.problem()
+    this.#denyProblem = this.#deps.cgroups.problem()
     if (this.#denyProblem !== null) {
       const text = 'The kernel cannot deny GPUs, so only CUDA_VISIBLE_DEVICES separates jobs'
-      this.#parts.log.error({ problem: this.#denyProblem }, text)
+      this.#deps.log.error({ problem: this.#denyProblem }, text)
     }
-    await this.#parts.watch?.start()
+    await this.#deps.watch?.start()
   }
 
   stop(): void {
-    this.#parts.watch?.stop()
+    this.#deps.watch?.stop()
   }
 
   /** Records the assignment of a job, also of one that an earlier plugin has started. */
@@ -53,7 +53,7 @@ export class GpuAssignments {
 
   /** Reads the cards again if a job would get some, because the job before it may have broken one. Throws as `choose` does. */
   async checkCards(limits: readonly ResourceLimit[]): Promise<void> {
-    if (this.choose(limits).length > 0) await this.#parts.watch?.refreshOrGiveUp()
+    if (this.choose(limits).length > 0) await this.#deps.watch?.refreshOrGiveUp()
   }
 
   /**
@@ -63,7 +63,7 @@ export class GpuAssignments {
   choose(limits: readonly ResourceLimit[]): readonly Gpu[] {
     const wanted = wantedGpus(limits)
     if (wanted === 0) return []
-    const { gpus = [], problem = null } = this.#parts.watch ?? {}
+    const { gpus = [], problem = null } = this.#deps.watch ?? {}
     if (problem !== null || this.#alive() === undefined) {
       const message = 'The server cannot assign GPUs at the moment. Please tell an administrator.'
       throw new PluginError(PLUGIN_ERROR.gpusInUse, message)
@@ -82,7 +82,7 @@ export class GpuAssignments {
   give(id: string, gpus: readonly Gpu[], directory: Pick<JobDirectory, 'assign'>): void {
     const [uuids, minors] = [gpus.map(({ uuid }) => uuid), gpus.map(({ minor }) => minor)]
     const isConfined = this.#denyProblem === null
-    directory.assign(uuids, isConfined ? this.#parts.cgroups.confine(id, minors) : undefined)
+    directory.assign(uuids, isConfined ? this.#deps.cgroups.confine(id, minors) : undefined)
     this.hold(id, { uuids, isConfined })
   }
 
@@ -90,14 +90,14 @@ export class GpuAssignments {
   percentOf(id: string): number | null | undefined {
     const { uuids = [] } = this.#byJob.get(id) ?? {}
     if (uuids.length === 0) return undefined
-    const { gpus = [] } = this.#parts.watch ?? {}
+    const { gpus = [] } = this.#deps.watch ?? {}
     const known = uuids.flatMap((own) => gpus.find(({ uuid }) => uuid === own)?.percent ?? [])
     return known.length < uuids.length ? null : known.reduce((sum, percent) => sum + percent)
   }
 
   /** Returns the GPUs with their holders; undefined if this plugin assigns none. */
   report(): GpuReport | undefined {
-    const { watch } = this.#parts
+    const { watch } = this.#deps
     if (watch === undefined) return undefined
     const holders = this.#holders()
     const alive = [...(this.#alive() ?? [])]
@@ -116,7 +116,7 @@ export class GpuAssignments {
   cleanUp(): void {
     this.#release()
     const alive = this.#alive()
-    if (alive !== undefined) this.#parts.cgroups.removeOthers(alive)
+    if (alive !== undefined) this.#deps.cgroups.removeOthers(alive)
   }
 
   /** Returns the ids of jobs by the UUIDs of their GPUs. */
@@ -129,7 +129,7 @@ export class GpuAssignments {
   #release(): void {
     const alive = this.#alive()
     for (const id of this.#byJob.keys()) {
-      if (alive?.has(id) === false && !this.#parts.cgroups.isInUse(id)) this.#byJob.delete(id)
+      if (alive?.has(id) === false && !this.#deps.cgroups.isInUse(id)) this.#byJob.delete(id)
     }
   }
 }

@@ -11,15 +11,15 @@ const PATIENCE_MS = 10_000
 
 /** Keeps the latest list of GPUs and their use. It asks once at a time, so that hanging programs do not pile up. */
 export class GpuWatch {
-  readonly #parts: { readonly smi: Pick<NvidiaSmi, 'read'>; readonly log: Log }
+  readonly #deps: { readonly smi: Pick<NvidiaSmi, 'read'>; readonly log: Log }
   #gpus: readonly Gpu[] = []
   #readAt = -Infinity
   #problem: string | null = null
   #reading: Promise<void> | undefined
   #timer: NodeJS.Timeout | undefined
 
-  constructor(parts: { smi: Pick<NvidiaSmi, 'read'>; log: Log }) {
-    this.#parts = parts
+  constructor(deps: { smi: Pick<NvidiaSmi, 'read'>; log: Log }) {
+    this.#deps = deps
   }
 
   /** The GPUs of the last answer. Their use is unknown if that answer is old. */
@@ -55,12 +55,12 @@ export class GpuWatch {
 
   async #read(): Promise<void> {
     try {
-      this.#gpus = await this.#parts.smi.read()
+      this.#gpus = await this.#deps.smi.read()
       this.#readAt = performance.now()
       this.#problem = null
     } catch (error) {
       const problem = errorMessage(error)
-      if (problem !== this.#problem) this.#parts.log.warn({ problem }, 'Cannot read the GPUs')
+      if (problem !== this.#problem) this.#deps.log.warn({ problem }, 'Cannot read the GPUs')
       this.#problem = problem
     }
   }

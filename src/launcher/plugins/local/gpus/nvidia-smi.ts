@@ -21,12 +21,12 @@ const IN_CGROUPS =
   'IFS="\n"; for each in $1; do echo 0 2>/dev/null >"$each/cgroup.procs"; done; shift; exec "$@"'
 
 export class NvidiaSmi {
-  readonly #parts: { readonly program: string; readonly cgroups: () => readonly string[] }
+  readonly #deps: { readonly program: string; readonly cgroups: () => readonly string[] }
   #minors: ReadonlyMap<string, number> = new Map()
 
   /** The program runs in `cgroups`, those of the unit for jobs, because the Launcher's unit may not open devices. */
-  constructor(parts: { program: string; cgroups: () => readonly string[] }) {
-    this.#parts = parts
+  constructor(deps: { program: string; cgroups: () => readonly string[] }) {
+    this.#deps = deps
   }
 
   /** Returns the GPUs that a job can get as a whole. Throws an Error with a sentence for administrators. */
@@ -68,7 +68,7 @@ export class NvidiaSmi {
   }
 
   async #run(args: readonly string[]): Promise<string> {
-    const { program, cgroups } = this.#parts
+    const { program, cgroups } = this.#deps
     const words = ['-c', IN_CGROUPS, 'sh', cgroups().join('\n'), program, ...args]
     const options = { timeout: TIMEOUT_MS, killSignal: 'SIGKILL', maxBuffer: 64 * MIB } as const
     try {
