@@ -55,7 +55,7 @@ export class AuditLog implements Audit, Task {
   }
 
   /** Stores all waiting entries. After `signal` is aborted, it stops with the current batch. */
-  async activate(signal?: AbortSignal): Promise<void> {
+  async run(signal?: AbortSignal): Promise<void> {
     this.#recordOmitted(this.#deps.now().getTime())
     let isDone = false
     while (!isDone && !signal?.aborted) isDone = await this.#storeBatch()

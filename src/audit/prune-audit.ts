@@ -30,7 +30,7 @@ export class PruneAudit implements Task {
     this.#deps = deps
   }
 
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     const { store, key, node, log } = this.#deps
     const [days, now] = [this.#deps.days(), this.#deps.now?.() ?? new Date()]
     if (days === 0) return
@@ -47,7 +47,7 @@ export class PruneAudit implements Task {
     if (!(pruned && isGenuine(pruned, key) && prunedThrough(pruned) >= through)) {
       const entry = waitingEntry({ action: 'audit.pruned', details: { through, days } }, node, now)
       const entries = chained([entry], { last, key, now })
-      if (!(await store.append(entries))) return this.activate()
+      if (!(await store.append(entries))) return this.run()
       for (const audit of entries) log.info({ audit }, 'audit')
     }
     await store.prune(through)

@@ -270,7 +270,7 @@ export class EndSignIns implements Task {
     this.#signIns = signIns
   }
 
-  async activate(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     // Users keep their access during an outage of a source, because the node already knows their accounts.
     await refreshAccounts().catch(() => undefined)
     await this.#signIns.closeExpired(signal)

@@ -21,7 +21,7 @@ export class BillRuns implements Task {
   }
 
   /** Leaves out the private group that has the user's name. Calls may overlap. */
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     const { store, groupsOf } = this.#deps
     const users = await store.unbilledUsers()
     for (let at = 0; at < users.length; at += AT_ONCE) {

@@ -29,7 +29,7 @@ export class KeepHistory implements Task {
   }
 
   /** Runs once; repeated runs have no further effect. */
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     for (const thinning of THINNINGS) await this.#deps.samples.thin(thinning)
     await this.#deps.samples.prune(this.#deps.days())
     await this.#deps.history.prune(this.#deps.days())

@@ -25,7 +25,7 @@ export class TakeSample implements Task {
   }
 
   /** Tries once. */
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     await this.#samples.take(this.#seconds)
   }
 }

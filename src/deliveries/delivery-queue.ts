@@ -68,7 +68,7 @@ export class DeliveryQueue<T extends Delivery = Delivery> implements Task {
   }
 
   /** Sends all due deliveries, including those that become due in the meantime. */
-  async activate(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     this.#period = LONGEST_PERIOD_MS
     if (this.#deps.isOn?.() === false) return
     const sending = new Set<Promise<void>>()

@@ -62,7 +62,7 @@ export class LogRejections implements Task {
     this.#deps = deps
   }
 
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     const { rejected } = this.#deps.membership.counts()
     for (const reason of REJECTIONS) {
       const seen = rejected[reason]
@@ -116,7 +116,7 @@ export class PublishNodes implements Task {
   }
 
   /** Sends the list once. If the Launcher is unavailable, the next period is the retry. */
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     const nodes = launcherNodes(this.#deps.membership.members(), new Date())
     await this.#deps.launcher.setNodes(nodes).catch(() => undefined)
   }

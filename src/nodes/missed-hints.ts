@@ -23,7 +23,7 @@ export class ReportMissedHints implements Task {
   }
 
   /** Reports once if a statement has failed since the last report. */
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     const failures = this.#deps.failures()
     if (failures === this.#reported) return
     try {

@@ -213,7 +213,7 @@ export class RenewLease implements Task {
   }
 
   /** Renews once. If the database is unavailable, the next period is the retry. */
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     const { lease, membership, sessionCache, processors, superseded } = this.#deps
     const { name } = membership.local
     const live = sessionCache
@@ -257,7 +257,7 @@ export class LoseNodes implements Task {
    * Checks once. After a database outage all leases have expired, so a node judges others only
    * after it has held its own lease for a full period.
    */
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     const { nodes, lease, membership, store, sessions, sessionCache, log } = this.#deps
     if (!this.#mayHaveLost()) return
     await nodes.readAll()

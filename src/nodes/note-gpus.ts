@@ -24,7 +24,7 @@ export class NoteGpus implements Task {
   }
 
   /** Throws DATABASE_UNAVAILABLE. */
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     const { node, cluster, launcher, store, nodes } = this.#deps
     const known = nodes.get(node)?.gpus
     const info = cluster === undefined ? {} : await launcher.clusterInfo(cluster).catch(() => null)

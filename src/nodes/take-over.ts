@@ -37,7 +37,7 @@ export class TakeOver implements Task {
   }
 
   /** Takes this node's share of them. Throws DATABASE_UNAVAILABLE. */
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     const { node, nodes, membership, clusters, sessions, jobs, sessionCache, unfinished } =
       this.#deps
     if (this.#left().length === 0) return

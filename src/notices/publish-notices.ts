@@ -12,7 +12,7 @@ export class PublishNotices implements Task {
   }
 
   /** Uses the cache, which is refreshed regularly. */
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     await this.#notices.look()
   }
 }

@@ -93,7 +93,7 @@ export class ReconcileSessions implements Task {
    * Starts the next step of each session that needs one, or only of those with these `ids`. A long step does not delay
    * other sessions.
    */
-  async activate(signal: AbortSignal, ids?: ReadonlySet<string>): Promise<void> {
+  async run(signal: AbortSignal, ids?: ReadonlySet<string>): Promise<void> {
     if (ids === undefined) await this.#orphans.writeBack()
     // Read the rows first, so that the list of jobs cannot miss the job of a session.
     const sessions = this.#deps.sessionCache.some(ids).filter((each) => this.#deps.isOwn(each))
@@ -120,7 +120,7 @@ export class ReconcileSessions implements Task {
     if (ids === undefined) await this.#orphans.check(jobs)
   }
 
-  /** Takes back the sessions that the database has forgotten. Returns false if one is left. Throws like `activate`. */
+  /** Takes back the sessions that the database has forgotten. Returns false if one is left. Throws like `run`. */
   async takeBack(): Promise<boolean> {
     return (await this.#orphans.writeBack()) && this.#orphans.check(await this.#deps.jobs.list())
   }

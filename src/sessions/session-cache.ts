@@ -235,7 +235,7 @@ export class SyncSessionCache implements Task {
   }
 
   /** Triggers the reads. */
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     for (const reader of this.#readers) reader.resync()
   }
 }

@@ -28,7 +28,7 @@ export class ReportUnsavedOutput implements Task {
   }
 
   /** Asks the ready sessions of this node, one after the other. */
-  async activate(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     const { node, sessionCache } = this.#deps
     for (const id of this.#withoutOutput.keys()) {
       if (sessionCache.get(id) === undefined) this.#withoutOutput.delete(id)

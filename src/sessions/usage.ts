@@ -179,7 +179,7 @@ export class NoteUsage implements Task {
   }
 
   /** Writes all measurements once, or those of the sessions with these `ids`. Values without a new measurement stay unchanged. */
-  async activate(_signal?: AbortSignal, ids?: ReadonlySet<string>): Promise<void> {
+  async run(_signal?: AbortSignal, ids?: ReadonlySet<string>): Promise<void> {
     const sessions = this.#deps.sessionCache
       .some(ids)
       .filter((session) => session.node === this.#deps.node && this.#isWanted(session))

@@ -16,7 +16,7 @@ export interface Task {
    * Does the pending work. The driver never runs it twice at the same time. If all hints have named their subjects, such
    * as sessions, the run may leave out all others. Otherwise each change would cost as much as all of them.
    */
-  activate(signal: AbortSignal, subjects?: ReadonlySet<string>): Promise<void>
+  run(signal: AbortSignal, subjects?: ReadonlySet<string>): Promise<void>
 }
 
 export interface TaskRecord {
@@ -98,7 +98,7 @@ export class TaskDriver {
       running.runs += 1
       if (subjects === undefined) clearTimeout(running.timer)
       try {
-        await running.task.activate(signal, subjects)
+        await running.task.run(signal, subjects)
         if (subjects === undefined) running.succeededAt = performance.now()
       } catch (error) {
         running.failures += 1

@@ -20,7 +20,7 @@ export class ReconcileTeams implements Task {
     this.#deps = deps
   }
 
-  async activate(signal: AbortSignal, names?: ReadonlySet<string>): Promise<void> {
+  async run(signal: AbortSignal, names?: ReadonlySet<string>): Promise<void> {
     const { store, live } = this.#deps
     if (live.config.teams.directory === undefined) return
     if (names === undefined) await this.#checkMembers(await store.list())

@@ -313,7 +313,7 @@ async function stop(
   await joined.leave(waitedMs)
   const { activity, watch } = subjects.sessionSubject
   await new WriteActivity({ store: work.sessionStore, activity, watch })
-    .activate()
+    .run()
     .catch(() => undefined)
   await subjects.launcher.close()
   await database.close()

@@ -48,10 +48,10 @@ t.test('events of the node and of the inbox are stored and logged in order of ti
   store.inbox = [waitingEntry(signIn('bob'), null, new Date(state.now + 1))]
   state.now += 2
   audit.record(signIn('cid'))
-  await audit.activate()
+  await audit.run()
   t.strictSame(stored(), ['ann', 'bob', 'cid'])
   t.strictSame(inLog(), stored())
-  await start().activate()
+  await start().run()
   t.equal(stored().length, 3, 'a restart repeats nothing')
   t.strictSame([logged.warn, logged.error], [[], []])
 })
@@ -61,7 +61,7 @@ t.test('one run empties an inbox that the database returns in parts', async (t) 
   store.inbox = ['ann', 'bob'].map((user) => waitingEntry(signIn(user), null, NOW))
   const end = store.end.bind(store)
   store.end = async (wanted) => ({ ...(await end(wanted)), inbox: store.inbox.slice(0, 1) })
-  await start().activate()
+  await start().run()
   t.strictSame(stored(), ['ann', 'bob'])
 })
 
@@ -74,7 +74,7 @@ t.test('an event that happens while others are being stored is not lost', async 
     return append(entries)
   }
   audit.record(signIn('ann'))
-  await audit.activate()
+  await audit.run()
   t.strictSame(stored(), ['ann', 'bob'])
 })
 
@@ -82,7 +82,7 @@ t.test('a node retries if another node has continued the chain first', async (t)
   const { store, start, stored, inLog } = nodeOf(t)
   const audit = start()
   audit.record(signIn('ann'))
-  const running = audit.activate()
+  const running = audit.run()
   store.add(signIn('bob'))
   await running
   t.strictSame(stored(), ['bob', 'ann'])
@@ -95,12 +95,12 @@ t.test('entries whose confirmation is lost are stored and logged once', async (t
   store.append = (entries) => append(entries).then(() => Promise.reject(new Error('lost')))
   const audit = start()
   for (const user of ['ann', 'bob']) audit.record(signIn(user))
-  await t.rejects(audit.activate(), /lost/)
+  await t.rejects(audit.run(), /lost/)
   store.append = append
-  await audit.activate()
+  await audit.run()
   for (const user of ['cid', 'dan']) {
     audit.record(signIn(user))
-    await audit.activate()
+    await audit.run()
   }
   t.strictSame(stored(), ['ann', 'bob', 'cid', 'dan'])
   t.strictSame(inLog(), stored())
@@ -118,7 +118,7 @@ t.test('waiting entries outlast a kill, in files that only Atelier can read', as
   writeFileSync(join(directory, 'notes'), '', { mode: 0o600 })
   const modes = () => files().map((file) => statSync(file).mode & 0o777)
   t.strictSame(modes(), [0o600, 0o600, 0o600])
-  await start().activate()
+  await start().run()
   t.strictSame(stored(), ['ann', 'bob', 'cid'])
   t.strictSame(store.entries[0]?.details, details)
   t.strictSame(readdirSync(directory), ['last-seen.json', 'notes'])
@@ -130,7 +130,7 @@ t.test('a long backlog is stored in batches, and a shutdown interrupts it', asyn
   const audit = start()
   for (let count = 0; count < 1001; count++) audit.record(signIn('ann'))
   const stop = new AbortController()
-  const running = audit.activate(stop.signal)
+  const running = audit.run(stop.signal)
   stop.abort()
   await running
   t.equal(stored().length, 500)
@@ -149,7 +149,7 @@ t.test('a node stops without the database, and stores its entries after its star
   audit.record(signIn('ann'))
   await audit.stop()
   t.strictSame(stored(), [])
-  await start().activate()
+  await start().run()
   t.strictSame(stored(), ['ann'])
 })
 
@@ -171,9 +171,9 @@ t.test('beyond the limit, entries are only logged, and the chain says so once', 
   for (const user of ['c', 'd']) audit.record(signIn(user))
   t.strictSame(inLog(), ['c', 'd'])
   t.equal(logged.error.length, 1)
-  await audit.activate()
+  await audit.run()
   for (const user of ['e', 'f', 'g']) audit.record(signIn(user))
-  await audit.activate()
+  await audit.run()
   t.strictSame(stored(), ['a', 'b', 'audit.overflow', 'e', 'f', 'audit.overflow'])
 })
 
@@ -201,11 +201,11 @@ t.test(
       const audit = start()
       for (const user of ['ann', 'bob']) {
         audit.record(signIn(user))
-        await audit.activate()
+        await audit.run()
       }
       const seen = { number: 2, hash: store.entries[1]?.hash }
       tamper(store)
-      await start().activate()
+      await start().run()
       const cuts = store.entries.filter(({ action }) => action === 'audit.cut')
       const wanted = isCut ? [seen] : []
       t.strictSame([cuts.map(({ details }) => details), logged.error], [wanted, wanted], what)
@@ -217,14 +217,14 @@ t.test('a node also watches the entries of other nodes, and its last before a st
   const { store, start, stored } = nodeOf(t)
   const audit = start()
   store.add(signIn('ann')).add(signIn('bob'))
-  await audit.activate()
+  await audit.run()
   store.remove(2)
-  await audit.activate()
+  await audit.run()
   t.strictSame(stored(), ['ann', 'audit.cut'])
   audit.record(signIn('cid'))
   await audit.stop()
   store.remove(3)
-  await start().activate()
+  await start().run()
   t.strictSame(stored(), ['ann', 'audit.cut', 'audit.cut'])
 })
 
@@ -243,17 +243,17 @@ t.test('a flood of refused sign-ins is counted, and hides no other user or event
   refuse(audit, all, (index) => `user-${index}`)
   audit.record(signIn('bob'))
   state.now += MINUTE - 1
-  await audit.activate()
+  await audit.run()
   t.strictSame([stored().length, stored()[ofUser], stored().at(-1)], [all + 1, 'ann', 'bob'])
   state.now += 1
-  await audit.activate()
-  await audit.activate()
+  await audit.run()
+  await audit.run()
   const users = Array.from({ length: 10 }, (_, index) => `user-${all - ofUser - 1 + index}`)
   const summary = { action: 'sign-in.refusals-omitted', details: { count: all + 1, users } }
   t.match(store.entries.slice(all + 1), strictly([summary]), 'a minute later')
   state.now += 59 * MINUTE
   refuse(audit, 1, () => 'cid')
-  await audit.activate()
+  await audit.run()
   t.equal(stored().at(-1), 'cid', 'the next hour starts anew')
 })
 

@@ -36,7 +36,7 @@ t.test('atelier audit', async (t) => {
     day += 1
     node.audit.record(event)
   }
-  await node.audit.activate()
+  await node.audit.run()
 
   await t.test('list filters entries', async (t) => {
     for (const [args, wanted] of [
@@ -84,7 +84,7 @@ t.test('atelier audit', async (t) => {
   })
 
   await t.test('an export is recorded', async (t) => {
-    await node.audit.activate()
+    await node.audit.run()
     t.strictSame(await numbers('--search', 'audit export'), [4, 5])
   })
 

@@ -16,7 +16,7 @@ function chainOf(key = KEY): MemoryChain {
 async function prune(store: MemoryChain, days = 3) {
   const { log, logged } = logFields()
   const parts = { node: 'n1', key: KEY, store, log, days: () => days, now: () => NOW }
-  await new PruneAudit(parts).activate()
+  await new PruneAudit(parts).run()
   return { numbers: store.entries.map(({ number }) => number), logged }
 }
 

@@ -18,7 +18,7 @@ t.test('nodes that write at once build one chain, with each entry once', async (
       for (const user of own) {
         audit.record(signIn(user))
         await recordCommand(db, { action: 'user.locked', user })
-        await audit.activate()
+        await audit.run()
       }
       return [...own, ...own]
     }),
@@ -39,11 +39,11 @@ t.test('entries wait for the database, also across a kill, and keep their time',
   const at = new Date('2026-03-01T10:00:00.123Z')
   const killed = await auditNode(t, databaseAway(t), { now: () => at })
   killed.audit.record(signIn('ann'))
-  await t.rejects(killed.audit.activate(), { code: 'DATABASE_UNAVAILABLE' })
+  await t.rejects(killed.audit.run(), { code: 'DATABASE_UNAVAILABLE' })
   const { directory } = killed
   const files = () => readdirSync(directory).filter((file) => file.endsWith('.jsonl'))
   for (const file of files()) appendFileSync(join(directory, file), '\n{"id": "cut by a cra')
-  await (await auditNode(t, db, { directory })).audit.activate()
+  await (await auditNode(t, db, { directory })).audit.run()
   t.match(await entriesOf(db), strictly([{ user: 'ann', at: at.toISOString() }]))
   t.strictSame(files(), [])
 })
@@ -57,9 +57,9 @@ t.test('an entry whose confirmation is lost is stored once', async (t) => {
   }
   const { audit, directory } = await auditNode(t, db, { store })
   audit.record(signIn('ann'))
-  await t.rejects(audit.activate(), /lost/)
+  await t.rejects(audit.run(), /lost/)
   const again = await auditNode(t, db, { directory })
-  await again.audit.activate()
+  await again.audit.run()
   t.match(await entriesOf(db), strictly([{ user: 'ann' }]))
   t.match(again.logged, strictly([{ number: 1 }]), 'it still reaches the log')
 })
@@ -73,7 +73,7 @@ t.test('any text is stored as text, and keeps its hash', async (t) => {
   const details = { [text]: text, list: [text], long, 10: 1e21, 9: 0.1, none: undefined }
   audit.record({ action: 'file.uploaded', user: text, details })
   await recordCommand(db, { action: 'admin.command', user: text, details })
-  await audit.activate()
+  await audit.run()
   const stored = {
     [kept]: kept,
     list: [kept],

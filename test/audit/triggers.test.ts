@@ -10,7 +10,7 @@ const { audit } = await auditNode(t, db)
 async function recorded(statements: readonly string[], ...details: readonly string[]) {
   const before = (await entriesOf(db)).length
   for (const sql of statements) await db.query(sql)
-  await audit.activate()
+  await audit.run()
   return (await entriesOf(db))
     .slice(before)
     .map((entry) =>
@@ -140,7 +140,7 @@ t.test('an entry has the origin of its own statement, and of no earlier one', as
     { address: '192.0.2.1' },
     'a node of the previous release finds the address in the details',
   )
-  await audit.activate()
+  await audit.run()
   const entries = await entriesOf(db, { search: 'origins' })
   t.strictSame(
     entries.map(({ action, actor, address, details }) =>

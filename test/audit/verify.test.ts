@@ -17,11 +17,11 @@ async function sixEntries(t: Test) {
   const node = await auditNode(t, db, { now: () => new Date(Date.now() - age * DAY_MS) })
   for (; age >= 0; age--) {
     node.audit.record({ action: 'sign-in.accepted', user: 'ann', details: { method: 'pam' } })
-    await node.audit.activate()
+    await node.audit.run()
   }
   age = 0
   const prune = (days: number) =>
-    new PruneAudit({ ...node, node: 'n1', key: KEY, log: silent, days: () => days }).activate()
+    new PruneAudit({ ...node, node: 'n1', key: KEY, log: silent, days: () => days }).run()
   return { ...node, prune }
 }
 
@@ -93,9 +93,9 @@ t.test('an anchor and the next run of a node reveal a removed end', async (t) =>
   await tamper(db, `delete from ${LOG} where number > 4`)
   t.strictSame(await problemsOf(db, { anchors }), ['removed 5-6'])
   const { audit } = await auditNode(t, db, { directory })
-  await audit.activate()
+  await audit.run()
   audit.record({ action: 'sign-in.accepted' })
-  await audit.activate()
+  await audit.run()
   t.strictSame(await problemsOf(db), ['cut 5'])
   t.strictSame(await problemsOf(db, { anchors }), ['cut 5', 'anchor 6'])
   t.strictSame(await problemsOf(db, { after: 5 }), [], 'a check can begin after a known fault')
@@ -106,7 +106,7 @@ t.test('entries of an earlier cluster key need that key', async (t) => {
   const key = chainKey(new ClusterKey(Buffer.alloc(32, 2)))
   const { audit } = await auditNode(t, db, { key })
   audit.record({ action: 'sign-in.accepted' })
-  await audit.activate()
+  await audit.run()
   t.strictSame(await problemsOf(db, { keys: [key] }), ['other-key 1-6'])
   t.strictSame(await problemsOf(db, { keys: [key, KEY] }), [])
 })
@@ -119,7 +119,7 @@ t.test('retention deletes old entries, and leaves a sound chain', async (t) => {
   await Promise.all([prune(3), prune(3)])
   t.strictSame(await numbers(), [3, 4, 5, 6, 7])
   spool.saw(first)
-  await audit.activate()
+  await audit.run()
   t.strictSame(await problemsOf(db), [], 'also for a node that was away since then')
   await t.rejects(db.query(`delete from ${LOG} where number = 3`), /append-only/)
   await tamper(db, `delete from ${LOG} where number = 3`)
@@ -132,7 +132,7 @@ t.test('access to the database cannot disguise a deletion as retention', async (
   await prune(30)
   t.equal((await numbers()).length, 6, 'by a changed time')
   await db.query(`select atelier.audit('audit.pruned', null, '{"through": 5}')`)
-  await audit.activate()
+  await audit.run()
   await t.rejects(db.query(`delete from ${LOG} where number <= 5`), /append-only/)
   await tamper(db, `delete from ${LOG} where number <= 5`)
   t.strictSame(await problemsOf(db), ['removed 1-5'], 'by an entry in the inbox')

@@ -325,8 +325,8 @@ t.test('the task closes the connections of all refused users, even in an outage'
     signIns.follow({ user, role: 'user', signIn: undefined }, () => open.delete(user))
   }
   const task = new EndSignIns({ signIns })
-  await t.rejects(task.activate(AbortSignal.abort()), { name: 'AbortError' })
-  await task.activate(new AbortController().signal)
+  await t.rejects(task.run(AbortSignal.abort()), { name: 'AbortError' })
+  await task.run(new AbortController().signal)
   t.strictSame([...open], ['bob'])
   t.equal(refreshes, 2)
 })

@@ -93,8 +93,8 @@ t.test('a token is renewed late, and an unused refresh token early', async (t) =
   t.strictSame(seconds({ expires_in: 20 }), [null, null, 20])
   const { connections, service } = await connected(t, RENEWABLE)
   await makeDue('keep_alive_at')
-  await connections.activate(new AbortController().signal)
-  await connections.activate(new AbortController().signal)
+  await connections.run(new AbortController().signal)
+  await connections.run(new AbortController().signal)
   t.equal(service.count, 2)
 })
 

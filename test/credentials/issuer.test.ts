@@ -38,7 +38,7 @@ t.test(
     const ago = (time: string) =>
       database
         .query(`update atelier.signing_keys set signs_from = signs_from - $1::interval`, [time])
-        .then(() => keys.activate())
+        .then(() => keys.run())
     const first = await keys.sign({})
     await keys.rotate(3600)
     const published = await keys.published()

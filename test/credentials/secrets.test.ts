@@ -52,7 +52,7 @@ function nodeWith(fill = 1) {
     secrets,
     schedules,
     jobs: new PostgresJobStore({ database, variables }),
-    encrypt: () => variables.activate(new AbortController().signal),
+    encrypt: () => variables.run(new AbortController().signal),
     got: async (user: string, own = {}) => (await secrets.ofRun(user, own)).variables,
     set: (owner: string, value: string, form = {}) =>
       secrets.set(

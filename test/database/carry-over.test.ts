@@ -28,7 +28,7 @@ async function backedUp(t: Test, more = '') {
       select user_name, user_name, '', '', '', 'skip', 'skip', true, '{}' from atelier.users;
     ${more}`)
   const { audit } = await auditNode(t, database)
-  await audit.activate()
+  await audit.run()
   const rows = await Readable.from(dumpTables(database)).toArray()
   return {
     database,
@@ -62,7 +62,7 @@ t.test('a restore gives no access back, and keeps drains and the audit log', asy
     update atelier.users set user_name = 'daniel' where user_name = 'dan';
     update atelier.nodes set draining = true`)
   await changes.lock('daniel', 'boss', null)
-  await audit.activate()
+  await audit.run()
   const entries = await entriesOf(database)
   const carried = await restore()
   t.equal(await names('users', 'locked_at is not null'), 'ann dan daniel')
@@ -71,7 +71,7 @@ t.test('a restore gives no access back, and keeps drains and the audit log', asy
   t.equal(await names('sign_outs', 'expires_at > now()'), 'ann bob cyd dan daniel')
   t.equal(await names('users', `refresh_token = 'second' and denied_at is not null`), 'bob')
   t.strictSame(await entriesOf(database), entries)
-  await audit.activate()
+  await audit.run()
   t.strictSame(await problemsOf(database), [], 'a node continues the chain')
   t.strictSame(carriedOverLines(carried), [
     'These users stay locked: ann, dan, daniel.',
@@ -103,11 +103,11 @@ t.test(
     await changes.lock('ann', 'boss', null)
     const { audit } = await auditNode(t, database)
     audit.record({ action: 'user.locked', user: 'ann', address: '192.0.2.7' })
-    await audit.activate()
+    await audit.run()
     const carried = await restore()
     t.equal(await names('users', 'locked_at is not null'), 'ann')
     t.equal(await names('api_tokens'), 'bob cyd dan eve')
-    await (await auditNode(t, database)).audit.activate()
+    await (await auditNode(t, database)).audit.run()
     const [entry] = await entriesOf(database, { action: 'user.locked' })
     t.match(entry, { user: 'ann', details: { address: '192.0.2.7', recordedBy: 'n1' } })
     t.strictSame(await problemsOf(database), [])

@@ -47,7 +47,7 @@ async function site(t: Test, settings: object = {}, options?: SMTPServerOptions)
     await database.query('update atelier.mail_deliveries set next_at = next_at - $1::interval', [
       time,
     ])
-    await queue.activate(new AbortController().signal)
+    await queue.run(new AbortController().signal)
   }
   const send = async (mail: Partial<NewMail> = {}) => {
     await outbox.add({

@@ -117,8 +117,8 @@ export async function clusterOf(t: Test, ...names: string[]) {
     },
     run: async () => {
       unfinished.apply(await jobs.unfinished())
-      await stop.activate()
-      await resume.activate(new AbortController().signal)
+      await stop.run()
+      await resume.run(new AbortController().signal)
     },
   }
 }

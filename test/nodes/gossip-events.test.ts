@@ -15,11 +15,11 @@ t.test('new rejected datagrams are logged by reason, with a possible fix', async
     membership: { counts: () => ({ ...none, rejected }) },
     log: { ...silent, warn: (fields: unknown) => void told.push(fields) },
   })
-  await task.activate()
+  await task.run()
   t.same(told, [], 'nothing is logged without rejected datagrams')
   rejected = { ...rejected, 'unknown-key': 7, replayed: 1 }
-  await task.activate()
-  await task.activate()
+  await task.run()
+  await task.run()
   t.match(
     told,
     strictly([
@@ -29,7 +29,7 @@ t.test('new rejected datagrams are logged by reason, with a possible fix', async
   )
   t.equal(told.length, 2, 'the same datagrams are not logged again')
   rejected = { ...rejected, 'unknown-key': 9 }
-  await task.activate()
+  await task.run()
   t.match(
     told[2],
     { reason: 'unknown-key', datagrams: 2 },
@@ -37,7 +37,7 @@ t.test('new rejected datagrams are logged by reason, with a possible fix', async
   )
   for (let minute = 1; minute <= 60; minute++) {
     rejected = { ...rejected, 'unknown-key': rejected['unknown-key'] + 1 }
-    await task.activate()
+    await task.run()
   }
   t.match(told[3], { reason: 'unknown-key', datagrams: 60 }, 'once an hour while it lasts')
   t.equal(told.length, 4)
@@ -70,8 +70,8 @@ t.test('if the Launcher is unavailable, it gets the list of nodes later', async 
       },
     },
   })
-  await task.activate()
+  await task.run()
   isAway = false
-  await task.activate()
+  await task.run()
   t.match(told, strictly([[{ host: 'one' }]]))
 })

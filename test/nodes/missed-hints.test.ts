@@ -15,7 +15,7 @@ t.test(
     })
     const reportsAfter = async (changes: Partial<typeof database>) => {
       Object.assign(database, changes)
-      await task.activate()
+      await task.run()
       return database.reports
     }
     t.equal(await reportsAfter({}), 1, 'the previous process may have been killed')

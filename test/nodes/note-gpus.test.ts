@@ -29,7 +29,7 @@ t.test('only changes are written, and only another number of GPUs is news', asyn
         noteGpus: async (_, gpus, isNews) => void (Object.assign(row, { gpus }), news.push(isNews)),
       },
       nodes: { get: () => row, async readAll() {} },
-    }).activate()
+    }).run()
   }
   t.strictSame(news, [true, false, true])
 })

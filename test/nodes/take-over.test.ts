@@ -59,7 +59,7 @@ async function takeOver({ sessions = SESSIONS, jobs = JOBS, drained = [], ...mor
     sessionCache,
     unfinished,
     log,
-  }).activate()
+  }).run()
   const own = [...sessionCache.all(), ...unfinished.all()].filter(({ node }) => node === 'n1')
   return { shares, reads, info: logged.info, own: own.map(({ id }) => id) }
 }

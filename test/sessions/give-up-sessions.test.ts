@@ -23,7 +23,7 @@ async function afterFailover(node: string) {
   for (const row of ROWS) store.rows.set(row.id, row)
   await readSome(IDS, parts)
   const run = (...checked: string[]) =>
-    new GiveUpSessions({ ...parts, node, checks: { checked: async () => checked } }).activate()
+    new GiveUpSessions({ ...parts, node, checks: { checked: async () => checked } }).run()
   return { parts, store, sessionCache, logged, run }
 }
 

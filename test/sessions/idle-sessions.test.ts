@@ -65,7 +65,7 @@ function nodeOf(t: Test, changes: Partial<Session & IdleLimits>) {
   const shutdown = new AbortController()
   const after = (task: MarkIdle | StopIdle) => async (seconds: number) => {
     pass(seconds * SECOND)
-    await task.activate(shutdown.signal)
+    await task.run(shutdown.signal)
     return sessionCache.get(USED.id)?.state
   }
   const [mark, stop] = [after(marking), after(stopping)]

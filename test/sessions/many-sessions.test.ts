@@ -48,7 +48,7 @@ t.test(
       log: silent,
       again: () => {},
     })
-    await reconciler.activate(signal, new Set(['s7']))
+    await reconciler.run(signal, new Set(['s7']))
     t.strictSame(asked, [[['atelier-session:c', 'session:s7'], STATE_FIELDS, undefined]])
     t.strictSame(changed, ['s7'], 'sessions whose jobs it has not asked for do not count as gone')
   },
@@ -95,7 +95,7 @@ t.test(
       }),
       store: { some: async () => [], update: async () => undefined },
       canSee: async () => {},
-    }).activate(signal)
+    }).run(signal)
     await nextTurn()
     t.ok(answers.length < 5)
     await until(() => answers.length === 100)

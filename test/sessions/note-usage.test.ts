@@ -32,7 +32,7 @@ t.test(
       ],
       now: () => now,
     })
-    await task.activate()
+    await task.run()
     const use = { cpuPercent: 5, cpuSeconds: 7, memoryBytes: 9 }
     t.strictSame(written, [
       [

@@ -148,10 +148,7 @@ t.test('probes end after a period or a change of the row, and then begin again',
       else node.sessionCache.remove(ID)
       return false
     }
-    await Promise.all([
-      once(node.events, 'again'),
-      node.task.activate(new AbortController().signal),
-    ])
+    await Promise.all([once(node.events, 'again'), node.task.run(new AbortController().signal)])
     t.equal(probes, 1, interruption)
   }
 })

@@ -95,7 +95,7 @@ export function reconcilerWith(
   /** Runs the task and the steps that it starts. A step that begins to sleep is interrupted. */
   const run = async (...ids: readonly string[]) => {
     const stop = new AbortController()
-    await task.activate(stop.signal, ids.length > 0 ? new Set(ids) : undefined)
+    await task.run(stop.signal, ids.length > 0 ? new Set(ids) : undefined)
     await setImmediate()
     stop.abort()
     await setImmediate()

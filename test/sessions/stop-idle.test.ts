@@ -73,14 +73,14 @@ for (const limits of [
   t.test(`stops an ${which} session that was watched without a gap`, async (t) => {
     const { task, watched, stopped, id } = stopping(limits)
     watched()
-    await task.activate(signal)
+    await task.run(signal)
     t.same(stopped, [id])
   })
 
   t.test(`does not stop an ${which} session right after the clock jumped`, async (t) => {
     const { task, pass, stopped } = stopping(limits)
     pass(9 * HOUR, 5000)
-    await task.activate(signal)
+    await task.run(signal)
     t.same(stopped, [])
   })
 
@@ -88,11 +88,11 @@ for (const limits of [
     const { task, watch, watched, seen, stopped } = stopping(limits)
     watched()
     seen.isAway = true
-    await task.activate(signal)
+    await task.run(signal)
     seen.isAway = false
-    await task.activate(signal)
+    await task.run(signal)
     watch.look(15_000)
-    await task.activate(signal)
+    await task.run(signal)
     t.same(stopped, [])
   })
 }

@@ -26,7 +26,7 @@ function nodeWith(t: Test, changes: Partial<Session> = {}) {
   return async (isUnsaved: typeof answer, seconds = 15) => {
     answer = isUnsaved
     pass(seconds * 1000)
-    await task.activate(new AbortController().signal)
+    await task.run(new AbortController().signal)
     return { ...row, isBusy: activity.lastBusy(row)?.getTime() === Date.now() }
   }
 }

@@ -13,7 +13,7 @@ t.test(
     const task = {
       name: 'count',
       period: 20,
-      async activate() {
+      async run() {
         most = Math.max(most, ++atOnce)
         await delay(5)
         atOnce--
@@ -39,7 +39,7 @@ t.test('hints during a run cause one more run', async (t) => {
   const task = {
     name: 'slow',
     period: 1e6,
-    activate: () => new Promise<void>((resolve) => void (runs++, release.push(resolve))),
+    run: () => new Promise<void>((resolve) => void (runs++, release.push(resolve))),
   }
   const driver = new TaskDriver({ tasks: [task], log: silent })
   driver.start()
@@ -56,11 +56,11 @@ t.test('hints during a run cause one more run', async (t) => {
 function recording(period: number) {
   const runs: (readonly string[] | 'all')[] = []
   const waiting: (() => void)[] = []
-  const activate = (_signal: AbortSignal, subjects?: ReadonlySet<string>) => {
+  const run = (_signal: AbortSignal, subjects?: ReadonlySet<string>) => {
     runs.push(subjects === undefined ? 'all' : [...subjects])
     return new Promise<void>((resolve) => waiting.push(resolve))
   }
-  const driver = new TaskDriver({ tasks: [{ name: 'task', period, activate }], log: silent })
+  const driver = new TaskDriver({ tasks: [{ name: 'task', period, run }], log: silent })
   const finish = async () => {
     waiting.shift()?.()
     await delay(0)
@@ -96,7 +96,7 @@ t.test('a task that hints itself before its first await never runs twice at once
   const task = {
     name: 'own',
     period: 3_600_000,
-    async activate() {
+    async run() {
       if (steps.push('begins') === 1) driver.hint('own')
       await Promise.resolve()
       steps.push('ends')

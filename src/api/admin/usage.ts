@@ -16,7 +16,7 @@ import { usageAnswer, usageCsv } from './usage-json.ts'
 
 export interface UsageDeps {
   readonly pastUse: Pick<UsageStore, 'monthly'>
-  readonly billRuns: Pick<BillRuns, 'activate'>
+  readonly billRuns: Pick<BillRuns, 'run'>
 }
 
 const month = z.string().regex(MONTH, 'must be a month such as 2026-11').optional()
@@ -58,7 +58,7 @@ export function usageRoutes(api: Api, { pastUse, billRuns }: UsageDeps): void {
     const { by, user, group } = query
     const { from, to } = usagePeriod(query, new Date())
     if (from > to) throw new AtelierError('BAD_REQUEST', `from: must not be later than ${to}.`)
-    if (by === 'group' || group !== undefined) await billRuns.activate()
+    if (by === 'group' || group !== undefined) await billRuns.run()
     const uses = ofUsers(await pastUse.monthly(from, to), await reachedUsers(request)).filter(
       (use) =>
         use.user === (user ?? use.user) && (group === undefined || use.groups.includes(group)),

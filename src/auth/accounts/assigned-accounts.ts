@@ -111,7 +111,7 @@ export class AssignedAccounts implements Task {
     }
   }
 
-  async activate(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     const { store, server, log } = this.#deps
     const local = new Map((await server.list()).map((each) => [each.assignment.id, each]))
     await this.assignGroups()

@@ -48,7 +48,7 @@ export class RenewClaims implements Task {
     this.#deps = deps
   }
 
-  async activate(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     const { live, store } = this.#deps
     for (;;) {
       for (const write of this.#unwritten) {

@@ -126,7 +126,7 @@ export class UserAccess implements Task {
     throw new AtelierError('ACCOUNT_REFUSED', REFUSALS['other-account'])
   }
 
-  async activate(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     const { users, findAccount, log } = this.#deps
     await users.writeAll()
     if (findAccount === undefined) return

@@ -113,7 +113,7 @@ export class Connections implements Task {
   }
 
   /** Renews the connections that no run has used for a while. */
-  async activate(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     const { store, services, log } = this.#deps
     for (const [name, table] of services()) {
       for (const kept of await store.unused(name)) {

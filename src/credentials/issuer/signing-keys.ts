@@ -47,7 +47,7 @@ export class SigningKeys implements Task {
   }
 
   /** Reads the keys, and creates the first one. If two nodes do so at once, both keys are published. */
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     const { store, seal, isUsed } = this.#deps
     if (!isUsed()) return
     let stored = await store.list()
@@ -64,15 +64,15 @@ export class SigningKeys implements Task {
 
   /** Publishes a new key, and returns from when it signs. With 0 seconds, all earlier tokens become invalid. */
   async rotate(afterSeconds: number): Promise<Date> {
-    await this.activate()
+    await this.run()
     const signsFrom = await this.#add(afterSeconds, afterSeconds === 0)
-    await this.activate()
+    await this.run()
     return signsFrom
   }
 
   /** Returns the public keys. Throws DATABASE_UNAVAILABLE until this node has read them. */
   async published(): Promise<readonly JWK[]> {
-    if (this.#keys.length === 0) await this.activate()
+    if (this.#keys.length === 0) await this.run()
     return this.#keys.map(({ id, jwk: { n = '', e = '' } }) => {
       return { kty: 'RSA', use: 'sig', alg: ALGORITHM, kid: id, n, e }
     })
@@ -80,7 +80,7 @@ export class SigningKeys implements Task {
 
   /** Throws like `published`. */
   async sign(claims: JWTPayload): Promise<string> {
-    if (this.#keys.length === 0) await this.activate()
+    if (this.#keys.length === 0) await this.run()
     const key = this.#keys.findLast(({ signsFrom }) => signsFrom <= new Date()) ?? this.#keys[0]
     if (key === undefined) throw new AtelierError('DATABASE_UNAVAILABLE')
     const header = { alg: ALGORITHM, typ: 'JWT', kid: key.id }

@@ -52,7 +52,7 @@ export class Tickets implements Task {
   }
 
   /** After a failure the hold stays, so the next attempt follows half a minute later. */
-  async activate(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     const { store, named, log } = this.#deps
     const name = named()
     for (const kept of name === undefined ? [] : await store.due(name)) {

@@ -40,7 +40,7 @@ export class StoredVariables implements VariableCodec, Task {
     return { ...request, environment: this.#deps.box.openVariables(request.environment) }
   }
 
-  async activate(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     const { box, rewrite } = this.#deps
     if (performance.now() - this.#sweptAt < SWEEP_MS) return
     await rewrite((variables) => box.sealVariables(variables), signal)

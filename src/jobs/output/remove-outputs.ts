@@ -30,7 +30,7 @@ export class RemoveOutputs implements Task {
   }
 
   /** Runs once; repeated runs have no further effect. */
-  async activate(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     const outputs = await this.#removeOutputs(signal)
     const rows = await this.#removeRows(signal)
     const unknown = await this.#removeUnknown(signal)

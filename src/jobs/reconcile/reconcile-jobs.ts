@@ -40,7 +40,7 @@ export class ReconcileJobs implements Task {
   }
 
   /** Starts the next step of each job that needs one. A long step does not delay other jobs. */
-  async activate(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     // Read the rows first, so that the list of Launcher jobs cannot miss the job of a row.
     const since = performance.now()
     const jobs = await this.#deps.store.unfinished(this.#deps.node)

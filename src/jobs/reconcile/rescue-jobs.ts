@@ -37,7 +37,7 @@ export class RescueJobs implements Task {
   }
 
   /** Checks once. Throws DATABASE_UNAVAILABLE. */
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     if (this.#orphans().length === 0) return
     // A node may have returned in the meantime.
     await this.#deps.nodes.readAll()

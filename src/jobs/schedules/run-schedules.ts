@@ -72,7 +72,7 @@ export class RunSchedules implements Task {
   }
 
   /** Handles all due schedules, and determines when the next one is due. */
-  async activate(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     this.#period = LONGEST_PERIOD_MS
     if (this.#deps.maintenance?.holdsSchedules()) return
     for (;;) {
@@ -97,13 +97,16 @@ export class RunSchedules implements Task {
         this.ticks.add('passed')
         await this.#deps.store.pass(schedule, step.next, MISSED)
       }
-      if (step.do === 'run') await this.#run(due, step)
+      if (step.do === 'run') await this.#runSchedule(due, step)
     } catch (error) {
       await this.#refused(due, error)
     }
   }
 
-  async #run({ schedule }: DueSchedule, step: TickStep & { readonly do: 'run' }): Promise<void> {
+  async #runSchedule(
+    { schedule }: DueSchedule,
+    step: TickStep & { readonly do: 'run' },
+  ): Promise<void> {
     const { id, user, request } = schedule
     const { tick, next } = step
     const standing = await this.#deps.accounts.check(user)

@@ -51,7 +51,7 @@ export class TakeBackJobs implements Task {
   }
 
   /** Checks what is not done yet. Throws DATABASE_UNAVAILABLE and LAUNCHER_UNAVAILABLE. */
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     const { node, checks, runs, orphans, reader, reconcilers } = this.#deps
     const incarnation = await checks.unchecked(node)
     if (incarnation === undefined) return

@@ -32,7 +32,7 @@ export class CheckHealth implements Task {
   }
 
   /** Keeps the last result if the Launcher does not answer. Throws DATABASE_UNAVAILABLE. */
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     const { node, cluster, launcher, store, nodes, log } = this.#deps
     const info: Readonly<Record<string, unknown>> | null =
       cluster === undefined ? {} : await launcher.clusterInfo(cluster).catch(() => null)

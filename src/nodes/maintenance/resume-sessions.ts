@@ -50,7 +50,7 @@ export class ResumeSessions implements Task {
   }
 
   /** Starts the next few sessions. Throws DATABASE_UNAVAILABLE. */
-  async activate(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     const { nodes, maintenance, sessionCache, gate } = this.#deps
     for (const [id, at] of this.#refusedAt) {
       if (performance.now() - at > RETRY_MS) this.#refusedAt.delete(id)

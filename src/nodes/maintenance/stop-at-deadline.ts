@@ -33,7 +33,7 @@ export class StopAtDeadline implements Task {
   }
 
   /** Checks once. Throws DATABASE_UNAVAILABLE. */
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     const { nodes, store, jobs, sessionCache, unfinished, log } = this.#deps
     if (this.#due().length === 0) return
     // The deadline may have been changed or withdrawn.

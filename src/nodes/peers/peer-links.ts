@@ -77,7 +77,7 @@ export class PeerLinks extends EventEmitter<{ cut: [node: string] }> implements 
   }
 
   /** Checks all members, also failed ones, whose connections must be closed. */
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     const others = this.#deps.membership
       .members()
       .filter(({ name }) => name !== this.#deps.membership.local.name)

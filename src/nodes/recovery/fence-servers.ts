@@ -45,7 +45,7 @@ export class FenceServers implements Task {
   }
 
   /** Throws DATABASE_UNAVAILABLE. */
-  async activate(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     const { config, sessionCache, store, log } = this.#deps
     const { fence_program: program } = config.cluster
     if (program === undefined) return

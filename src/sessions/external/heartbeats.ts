@@ -45,7 +45,7 @@ export class Heartbeats implements Task {
   }
 
   /** Asks every agent once. One that does not respond delays no other. */
-  async activate(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     const { node, sessionCache } = this.#deps
     const sessions = sessionCache.all().filter((each) => each.node === node && isOpen(each))
     const known = new Set(sessions.map(runKey))

@@ -27,7 +27,7 @@ export class EndHelpers implements Task {
     this.#deps = deps
   }
 
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     const { cluster, tag, launcher, fileServers } = this.#deps
     const { jobs } = await launcher.find({ cluster, tags: [AGENT_TAG], statuses: ['Pending'] })
     const forgotten = jobs.filter(

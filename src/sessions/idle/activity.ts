@@ -116,7 +116,7 @@ export class WriteActivity implements Task {
   }
 
   /** Writes new times. While the database is unavailable, they are kept for the next run. */
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     await this.#write(this.#deps.activity.uses, 'used')
     await this.#write(this.#deps.activity.computing, 'busy')
   }

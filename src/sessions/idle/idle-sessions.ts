@@ -85,7 +85,7 @@ export class MarkIdle implements Task {
    * Checks each Active or Idle session of this node once. While the Launcher or the database is
    * unavailable, nothing changes.
    */
-  async activate(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     try {
       await this.#deps.canSee()
     } catch {
@@ -196,7 +196,7 @@ export class StopIdle implements Task {
    * Requests the stop of each due session, unless the Launcher or the database is unavailable. The
    * reconciler carries it out.
    */
-  async activate(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     const own = this.#deps.sessionCache.all().filter(({ node }) => node === this.#deps.node)
     if (!own.some((session) => this.#isDue(session))) return
     try {

@@ -26,7 +26,7 @@ export class GiveUpSessions implements Task {
   }
 
   /** Throws DATABASE_UNAVAILABLE. */
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     const { node, checks, store, sessionCache, log } = this.#deps
     const waiting = sessionCache.forgotten().filter((session) => session.node !== node)
     if (waiting.length === 0) return

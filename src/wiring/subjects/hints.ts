@@ -41,7 +41,7 @@ export function wireHints(
       {
         name: 'prove-hearing',
         period: 5000,
-        activate: async () => checkHints({ hints, database, node }),
+        run: async () => checkHints({ hints, database, node }),
       },
     ],
   }

@@ -40,7 +40,7 @@ export function wireMail(
   const queueMail: Task = {
     name: 'queue-mail',
     period: QUEUE_EVERY_MS,
-    async activate() {
+    async run() {
       if (live.config.mail.host === undefined) return
       const rows = [...work.sessionCache.all(), ...work.runningJobs.all()]
       const services = Object.entries(live.config.credentials).filter(
@@ -72,7 +72,7 @@ export function wireMail(
     tasks: [
       queueMail,
       deliverMail,
-      { name: 'remove-old-mail', period: HOUR_MS, activate: () => store.removeOld() },
+      { name: 'remove-old-mail', period: HOUR_MS, run: () => store.removeOld() },
     ],
   }
 }

@@ -62,7 +62,7 @@ export function wireNodes(
         superseded,
       }),
       // Metrics have the names of tasks as a label.
-      { name: 'find-stand-in', period: 2000, activate: () => fallbackNode.find() },
+      { name: 'find-stand-in', period: 2000, run: () => fallbackNode.find() },
       new LoseNodes({
         membership,
         lease,

@@ -23,7 +23,7 @@ async function stage(t: Test, method: Site['method'] = 'openid', ...settings: st
     site.server = server
     await site.restart()
   }
-  const reconcile = () => site.node.assigned?.activate(new AbortController().signal)
+  const reconcile = () => site.node.assigned?.run(new AbortController().signal)
   /** Loses all rows about users, as a failover to a lagging standby can. */
   const forget = async () => {
     for (const table of ['assignments', 'users', 'openid_users'])

@@ -138,7 +138,7 @@ t.test('only a refusal of the user ends access, and a confirmation extends it', 
   ]
   for (const [what, situation, wanted] of cases) {
     const { task, steps, events } = stage(situation)
-    await task.activate(signal)
+    await task.run(signal)
     t.strictSame(steps, wanted, what)
     t.equal(events.length, wanted === denied ? 1 : 0)
   }
@@ -152,7 +152,7 @@ t.test('the audit log says why the access of a user has ended', async (t) => {
   ]
   for (const [situation, reason] of cases) {
     const { task, events } = stage(situation)
-    await task.activate(signal)
+    await task.run(signal)
     t.strictSame(events, [{ action: 'user.access-ended', user: 'ann', details: { reason } }])
   }
 })
@@ -165,7 +165,7 @@ t.test('the log names the user and the reason if a renewal fails', async (t) => 
   ]
   for (const [situation, reason] of cases) {
     const { task, logged } = stage(situation)
-    await task.activate(signal)
+    await task.run(signal)
     t.match(logged, strictly([{ user: 'ann', reason }]))
   }
 })
@@ -173,20 +173,20 @@ t.test('the log names the user and the reason if a renewal fails', async (t) => 
 t.test('the next token survives a database outage, and is stored once', async (t) => {
   const { task, steps, asked, database } = stage({})
   database.isDown = true
-  await t.rejects(task.activate(signal), { code: 'DATABASE_UNAVAILABLE' })
+  await t.rejects(task.run(signal), { code: 'DATABASE_UNAVAILABLE' })
   database.isDown = false
-  await task.activate(AbortSignal.abort())
+  await task.run(AbortSignal.abort())
   t.strictSame(steps, ['confirm <new> for 60', 'ann in lab'], 'also while the node shuts down')
-  await task.activate(signal)
+  await task.run(signal)
   t.equal(steps.length, 2)
   t.strictSame(asked, ['old of person-1'])
 })
 
 t.test('one run renews all due users, unless the node shuts down', async (t) => {
   const { task, asked } = stage({ due: Array.from({ length: 25 }, () => ANN) })
-  await task.activate(AbortSignal.abort())
+  await task.run(AbortSignal.abort())
   t.equal(asked.length, 0)
-  await task.activate(signal)
+  await task.run(signal)
   t.equal(asked.length, 25)
 })
 
@@ -195,11 +195,11 @@ t.test('warns once of the refresh tokens of another issuer', async (t) => {
   const moved = { ...confirmed, person: { ...PERSON, issuer: 'https://old.example.com' } }
   const users = [moved, moved, confirmed, { ...moved, renewal: null }].map(user)
   const { task, logged } = stage({ due: [], users })
-  await task.activate(signal)
-  await task.activate(signal)
+  await task.run(signal)
+  await task.run(signal)
   t.strictSame(logged, [{ users: 2 }])
 
   const unchanged = stage({ due: [], users: [user(confirmed)] })
-  await unchanged.task.activate(signal)
+  await unchanged.task.run(signal)
   t.strictSame(unchanged.logged, [])
 })

@@ -79,7 +79,7 @@ t.test('the first use binds a name to its uid, also during a database outage', a
   world.now += 21_000
   t.match(await access.check('ann'), { admitted: false, obstacle: 'other-account' })
   store.isDown = false
-  await access.activate(signal)
+  await access.run(signal)
   t.equal(store.rows.get('ann')?.uid, 1000)
 })
 
@@ -121,7 +121,7 @@ t.test('with a single user, no name is bound to a uid', async (t) => {
   t.notOk(store.rows.has('ann'))
   access.signedIn('ann', 'link')
   await access.requireSameAccount('ann')
-  await access.activate(signal)
+  await access.run(signal)
   t.strictSame(
     [...store.rows.values()].map(({ uid }) => uid),
     [null, null],
@@ -166,9 +166,9 @@ t.test('binds the names of earlier releases, so that no later account gets them'
     user({ name: 'gone', ...inherited }),
     user({ name: 'released', uid: null }),
   ])
-  await t.rejects(access.activate(AbortSignal.abort()), { name: 'AbortError' })
+  await t.rejects(access.run(AbortSignal.abort()), { name: 'AbortError' })
   t.equal(users.uidOf('ann'), null, 'a node that shuts down binds nothing')
-  await access.activate(signal)
+  await access.run(signal)
   t.strictSame(
     ['ann', 'gone', 'released'].map((name) => users.uidOf(name)),
     [1000, NO_ACCOUNT, null],

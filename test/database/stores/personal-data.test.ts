@@ -50,7 +50,7 @@ async function stage(t: Test) {
   let storing = Promise.resolve()
   const record = (event: AuditEvent) => {
     audit.record(event)
-    return (storing = storing.then(() => audit.activate()))
+    return (storing = storing.then(() => audit.run()))
   }
   await record({ action: 'sign-in.accepted', user: 'lena', actor: 'lena', address: '192.0.2.77' })
   await record({ action: 'user.locked', user: 'bob', actor: 'lena', details: { reason: 'Rude.' } })
@@ -66,7 +66,7 @@ async function stage(t: Test) {
   })
   const usage = new PostgresUsageStore({ database: db })
   const bill = (groups: Record<string, string[]>) =>
-    new BillRuns({ store: usage, groupsOf: async (user) => groups[user] }).activate()
+    new BillRuns({ store: usage, groupsOf: async (user) => groups[user] }).run()
   await bill({ lena: ['lena', 'students'], bob: ['staff'] })
   const columns = await db.query<{ name: string; column: string }>(
     `select table_name as name, column_name as column from information_schema.columns where table_schema = 'atelier'`,
@@ -85,7 +85,7 @@ async function stage(t: Test) {
         row.sessionHours + row.jobHours + row.gpuHours,
       ]),
     tablesWith: async (pattern: string) => {
-      await audit.activate()
+      await audit.run()
       const found = []
       for (const name of new Set(columns.map((each) => each.name))) {
         const rows = await db.query(`select from atelier.${name} as x where x::text ~ $1`, [

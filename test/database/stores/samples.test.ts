@@ -108,8 +108,8 @@ t.test('merges old samples into 15-minute and then hourly averages', async (t) =
     removeState: async () => {},
     days: () => 30,
   })
-  await Promise.all([task.activate(), task.activate(), task.activate()])
-  await task.activate()
+  await Promise.all([task.run(), task.run(), task.run()])
+  await task.run()
   const kinds = await db.query<{ seconds: number; count: number; oldest: Date }>(
     'select seconds, count(*)::int as count, min(at) as oldest from atelier.samples group by 1 order by 1',
   )

@@ -317,7 +317,7 @@ t.test('removes only sessions that ended long ago', async (t) => {
     removeState: async ({ id }) => void cleaned.push(id),
     days: () => 365,
   })
-  await Promise.all([task.activate(), task.activate()])
+  await Promise.all([task.run(), task.run()])
   const left = await store.some(Object.keys(days))
   t.same(new Set(left.map(({ id }) => id)), new Set(['just-ended', 'long-idle']))
   const gone = Object.keys(days).filter((id) => !left.some((session) => session.id === id))

@@ -64,7 +64,7 @@ t.test('the task repairs a folder whose fingerprint differs from the stored one'
     log: silent,
   })
   const run = async () => {
-    await task.activate(new AbortController().signal)
+    await task.run(new AbortController().signal)
     await until(async () => onDisk === 'applied' && stateOf(await lab()) === 'ready')
     return seen.splice(0).toSorted()
   }

@@ -174,7 +174,7 @@ function nodeWith(
   /** Runs the task, and waits for the steps that it has started. */
   const run = async (times = 1) => {
     for (let count = 0; count < times; count++) {
-      await task.activate(shutdown.signal)
+      await task.run(shutdown.signal)
       await setImmediate()
     }
   }

@@ -36,7 +36,7 @@ function clusterWith(changes: Partial<WorkbenchJob>, behind: readonly string[] =
   })
   /** Runs the task, and returns the job as this node knows it then. */
   const rescue = async () => {
-    await task.activate()
+    await task.run()
     const { state, node } = unfinished.get(job.id) ?? {}
     return `${state} on ${node}`
   }

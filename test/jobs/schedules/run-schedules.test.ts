@@ -69,13 +69,13 @@ function nodeWith(due: readonly Schedule[] = [storedSchedule()]) {
     started: (job) => node.started.push(job),
     log,
   })
-  const activate = (signal = new AbortController().signal) => task.activate(signal)
-  return Object.assign(node, { task, logged, activate })
+  const run = (signal = new AbortController().signal) => task.run(signal)
+  return Object.assign(node, { task, logged, run })
 }
 
 t.test('starts the job of a due tick on the chosen node, within the limit of jobs', async (t) => {
   const node = nodeWith()
-  await node.activate()
+  await node.run()
   t.strictSame(node.written, [['run', 's1', NEXT, 5]])
   t.strictSame(node.started, [newJob({ node: 'n2', schedule: 's1', tick: TICK })])
   t.strictSame(node.placed, [
@@ -91,7 +91,7 @@ t.test('starts no job for a user who is locked or has lost access', async (t) =>
     storedSchedule({ id: 's2', user: 'bob' }),
   ])
   node.standings['ann'] = { admitted: false, why: 'An administrator has locked this user.' }
-  await node.activate()
+  await node.run()
   t.strictSame(
     node.started.map(({ user }) => user),
     ['bob'],
@@ -106,27 +106,27 @@ t.test('starts no job for a user who is locked or has lost access', async (t) =>
 
 t.test('handles all due schedules, however many there are', async (t) => {
   const node = nodeWith(Array.from({ length: 25 }, (_, n) => storedSchedule({ id: `s${n}` })))
-  await node.activate()
+  await node.run()
   t.equal(new Set(node.started.map(({ schedule }) => schedule)).size, 25)
 })
 
 t.test('starts nothing while the node stops, or while jobs are taken back', async (t) => {
   const node = nodeWith()
-  await node.activate(AbortSignal.abort())
+  await node.run(AbortSignal.abort())
   t.equal(node.due.length, 1, 'a node that stops reserves nothing')
-  await Object.assign(node, { isOpen: false }).activate()
+  await Object.assign(node, { isOpen: false }).run()
   t.strictSame([node.written, node.task.ticks.counts], [[], NO_TICKS])
 })
 
 t.test('does nothing for a paused schedule', async (t) => {
   const node = nodeWith([storedSchedule({ enabled: false })])
-  await node.activate()
+  await node.run()
   t.strictSame([node.written, node.task.ticks.counts], [[], NO_TICKS])
 })
 
 t.test('skips a missed run, and says so', async (t) => {
   const node = Object.assign(nodeWith(), { now: at('10:30:00') })
-  await node.activate()
+  await node.run()
   const problem = 'A run was missed because no server could start it in time.'
   t.strictSame(node.written, [['pass', 's1', NEXT, problem]])
   t.strictSame(node.task.ticks.counts, { ...NO_TICKS, passed: 1 })
@@ -140,7 +140,7 @@ t.test('continues without a job after an overlap, or if the tick has one', async
     ['nothing', [], 0],
   ] as const) {
     const node = Object.assign(nodeWith(), { outcome })
-    await node.activate()
+    await node.run()
     t.strictSame([node.written, node.started], [written, []], outcome)
     t.strictSame(node.task.ticks.counts, { ...NO_TICKS, passed })
   }
@@ -148,20 +148,20 @@ t.test('continues without a job after an overlap, or if the tick has one', async
 
 t.test('retries a tick after a temporary error, and says so', async (t) => {
   const node = Object.assign(nodeWith(), { refusal: new AtelierError('LIMIT_REACHED', 'Full.') })
-  await node.activate()
+  await node.run()
   t.strictSame(node.written, [['postpone', 's1', 5000, 'A run could not start yet: Full.']])
 })
 
 t.test('leaves a tick due if the database is unavailable', async (t) => {
   const node = Object.assign(nodeWith(), { refusal: new AtelierError('DATABASE_UNAVAILABLE') })
-  await node.activate()
+  await node.run()
   t.strictSame([node.written, node.task.ticks.counts], [[], { ...NO_TICKS, refused: 1 }])
 })
 
 t.test('logs a problem that it cannot store', async (t) => {
   const [refusal, outage] = [new AtelierError('NO_NODE'), new AtelierError('DATABASE_UNAVAILABLE')]
   const node = Object.assign(nodeWith(), { refusal, outage })
-  await node.activate()
+  await node.run()
   t.strictSame(
     node.logged.warn,
     [refusal, outage].map((err) => ({ err, schedule: 's1' })),
@@ -172,7 +172,7 @@ t.test('checks again when the next run is due, after 20 ms to 2 s', async (t) =>
   const node = nodeWith([])
   const periods: number[] = []
   for (const untilDue of [null, -5, 700, 60_000]) {
-    await Object.assign(node, { untilDue }).activate()
+    await Object.assign(node, { untilDue }).run()
     periods.push(node.task.period)
   }
   t.strictSame(periods, [2000, 20, 700, 2000])
@@ -182,9 +182,9 @@ t.test('checks again when the next run is due, after 20 ms to 2 s', async (t) =>
 t.test('a schedule that skips missed runs makes up once for those of a maintenance', async (t) => {
   const node = nodeWith([storedSchedule({ missed: 'skip' })])
   Object.assign(node, { now: at('12:30:00'), maintenance: 'now' })
-  await node.activate()
+  await node.run()
   t.strictSame(node.written, [])
   node.maintenance = 'over'
-  await node.activate()
+  await node.run()
   t.strictSame(node.written, [['run', 's1', at('13:00:00'), 5]])
 })

@@ -41,7 +41,7 @@ function checkingNode(takeBack = async (_isRead: boolean) => true) {
   /** Runs the task with these changes. Returns the clusters that it has compared, and the last incarnation that it has marked. */
   return async (changes: Partial<typeof state> = {}) => {
     Object.assign(state, { silent: '', unwritten: '' }, changes)
-    await task.activate()
+    await task.run()
     return [compared.splice(0).join(), state.checked]
   }
 }

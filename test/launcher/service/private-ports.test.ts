@@ -43,25 +43,25 @@ t.test('a port is closed before its job starts, and until the job ends', async (
   const slowly = async (spec: JobSpec) => {
     const rule = `${spec.environment[PRIVATE_PORT_VARIABLE]} . 1001`
     t.match(host.chains, rule)
-    await ports.activate()
+    await ports.run()
     t.match(host.chains, rule)
     return start(spec)
   }
   const given = await Promise.all([APP, APP].map((spec) => ports.submit('Local', spec, slowly)))
   t.strictSame(new Set(given), new Set(['65534', '65535']))
   host.jobs = []
-  await ports.activate()
+  await ports.run()
   t.equal(host.chains, '')
 })
 
 t.test('a silent plugin opens no port', async (t) => {
   const { host, ports, launcher } = hostWith('apps')
   await t.rejects(ports.submit('Local', APP, () => Promise.reject(new Error('Timeout.'))))
-  await ports.activate()
+  await ports.run()
   t.match(host.chains, '. 1001')
   Object.assign(host, { hasPlugin: false, chains: '' })
-  await ports.activate()
-  await launcher().activate()
+  await ports.run()
+  await launcher().run()
   t.match(host.chains, '. 1001')
 })
 

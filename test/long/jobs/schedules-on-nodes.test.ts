@@ -149,7 +149,7 @@ t.test('stores the reason if a run cannot start, and retries only temporary erro
         throw error
       },
     })
-    await refusing.activate(signal)
+    await refusing.run(signal)
     const schedule = await present(id)
     t.strictSame(await ticksOf(id), [])
     if (name === 'gone') {
@@ -173,11 +173,11 @@ t.test('starts a run later if no node accepted it at first', async (t) => {
   const started: string[] = []
   const closed = ['n1', 'n2', 'n3']
   const node = runner({ started, closed })
-  await node.activate(signal)
+  await node.run(signal)
   t.match(await present(id), { attempts: 1, lastProblem: /No server/ })
   closed.length = 0
   await until(async () => {
-    await node.activate(signal)
+    await node.run(signal)
     return (await ticksOf(id)).length === 1
   })
   t.equal(started.length, 1)
@@ -194,7 +194,7 @@ t.test('after an outage, "skip" starts no missed run and "once" starts one', asy
       [missed],
     )
   }
-  await runner({}).activate(signal)
+  await runner({}).run(signal)
   const now = await store.now()
   for (const missed of ['skip', 'once'] as const) {
     const { nextAt, lastProblem } = await present(missed)
@@ -216,9 +216,9 @@ t.test('skips a run while the previous one is running, and stores the reason', a
   const id = 'overlapping'
   await store.insert(newSchedule({ id, cron: '* * * * * *', overlap: 'skip' }), null)
   await setDue(id, -500)
-  await runner({}).activate(signal)
+  await runner({}).run(signal)
   await until(async () => {
-    await runner({}).activate(signal)
+    await runner({}).run(signal)
     return (await present(id)).lastProblem !== null
   })
   t.match(await present(id), {
@@ -230,11 +230,11 @@ t.test('skips a run while the previous one is running, and stores the reason', a
 
 t.test('checks the schedules when the next run is due, and at least every 2 seconds', async (t) => {
   const node = runner({})
-  await node.activate(signal)
+  await node.run(signal)
   t.equal(node.period, 2000)
   await store.insert(newSchedule({ id: 'soon', cron: '0 0 * * * *' }), null)
   await setDue('soon', 1900)
-  await node.activate(signal)
+  await node.run(signal)
   t.ok(node.period <= 1900, `${node.period} ms`)
   await store.remove('soon')
 })
@@ -244,10 +244,10 @@ t.test('fails during a database outage, and continues afterwards', async (t) => 
   await store.insert(newSchedule({ id: 'outage', cron: '0 0 * * * *' }), null)
   await setDue('outage', 0)
   await server.kill()
-  await t.rejects(node.activate(signal), { code: 'DATABASE_UNAVAILABLE' })
+  await t.rejects(node.run(signal), { code: 'DATABASE_UNAVAILABLE' })
   await server.start()
   await until(async () => {
-    await node.activate(signal).catch(() => undefined)
+    await node.run(signal).catch(() => undefined)
     return (await ticksOf('outage').catch(() => [])).length === 1
   })
 })

@@ -27,7 +27,7 @@ async function twoNodes(t: Test) {
         store: nodeStore,
         nodes,
         log: silent,
-      }).activate()
+      }).run()
     },
     /** Lets a start fail on the empty node a, and returns its second try. */
     failOnA: async (user: string, ranUserCode = true) => {

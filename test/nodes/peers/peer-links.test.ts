@@ -38,7 +38,7 @@ t.test('a node is isolated if it reaches neither the database nor another node',
   const isolatedWith = async (b: boolean, c: boolean, leaseAge: number) => {
     reached.set('b', b).set('c', c)
     lease.age = () => leaseAge
-    await own.activate()
+    await own.run()
     return own.wasIsolated()
   }
   t.equal(await isolatedWith(false, false, 2500), false, 'it reaches the database')
@@ -50,16 +50,16 @@ t.test('a node is isolated if it reaches neither the database nor another node',
 
 t.test('a node that cannot be connected to is announced once, until it is back', async (t) => {
   const { links: own, reached, published, logged, cut } = links([memberOf('b'), memberOf('c')])
-  await own.activate()
+  await own.run()
   t.strictSame([own.unreachable, cut, published], [[], [], [undefined]])
   reached.set('b', false)
-  await own.activate()
-  await own.activate()
+  await own.run()
+  await own.run()
   t.strictSame([own.unreachable, cut, published.at(-1)], [['b'], ['b'], ['b']])
   t.ok(own.cutSince('b'))
   t.equal(own.relayTo('b')?.name, 'c')
   reached.set('b', true)
-  await own.activate()
+  await own.run()
   t.strictSame([own.unreachable, own.cutSince('b'), published.at(-1)], [[], undefined, undefined])
   t.equal(logged.length, 2)
 })
@@ -78,21 +78,21 @@ t.test('a running node of any version can relay if it reaches the other one', as
   }
   const { links: own, reached } = links([memberOf('b'), memberOf('c')])
   reached.set('b', false).set('c', false)
-  await own.activate()
+  await own.run()
   t.equal(own.relayTo('b'), undefined, 'it is out of reach itself')
 })
 
 t.test('connections to a failed node are closed, but it is not reported as cut off', async (t) => {
   const { links: own, reached, cut } = links([memberOf('b', { state: 'failed' })])
   reached.set('b', false)
-  await own.activate()
+  await own.run()
   t.strictSame([cut, own.unreachable], [['b'], []])
 })
 
 t.test('names that do not fit into a datagram are left out', async (t) => {
   const { links: own, reached, published } = links([memberOf('b'), memberOf('c')], 1)
   reached.set('b', false).set('c', false)
-  await own.activate()
+  await own.run()
   t.strictSame(published, [['b']])
 })
 

@@ -173,9 +173,7 @@ async function fencing(t: Test, script = '') {
   }
   /** Runs the task on two nodes at once. */
   const fence = async () => {
-    await Promise.all(
-      [1, 2].map(() => new FenceServers(parts).activate(new AbortController().signal)),
-    )
+    await Promise.all([1, 2].map(() => new FenceServers(parts).run(new AbortController().signal)))
     await nodes.readAll()
     return { calls: readFileSync(`${program}.calls`, 'utf8'), state: row(id)?.state }
   }

@@ -116,6 +116,6 @@ t.test('forgotten helpers are cancelled, and others give way to waiting sessions
       control: async (id, operation) => void done.push(`${operation} ${id}`),
     },
     fileServers: { leaveIfUnused: async (user) => void done.push(`leave ${user}`) },
-  }).activate()
+  }).run()
   t.strictSame(done, ['cancel old', 'leave session'])
 })

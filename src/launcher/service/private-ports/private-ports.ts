@@ -49,7 +49,7 @@ export class PrivatePorts implements Task {
   }
 
   /** Removes the rules of ended jobs, and restores those that another program has removed. */
-  async activate(): Promise<void> {
+  async run(): Promise<void> {
     const { scope, table } = this.#deps
     if (this.#chains === '' && scope() === 'apps') return
     await this.#changes.take(async () => {
