@@ -1,4 +1,4 @@
-import type { GpuWish, GpuWork } from '../sessions/gpu-pool.ts'
+import type { GpuRequest, GpuWork } from '../sessions/gpu-pool.ts'
 import type { PlacedWork } from '../sessions/placement.ts'
 import { isFinal, type Session } from '../sessions/session.ts'
 import type { WorkbenchJob } from './workbench-job.ts'
@@ -9,7 +9,7 @@ export function heldJob({ node, state, stateAt }: WorkbenchJob): PlacedWork {
 }
 
 /** Returns what a job asks of placement. */
-export function jobPlacementWish(job: Pick<WorkbenchJob, 'id' | 'user'> & GpuWish) {
+export function jobPlacementRequest(job: Pick<WorkbenchJob, 'id' | 'user'> & GpuRequest) {
   const { id, user, cluster, options } = job
   return { user, seed: id, work: { cluster, options }, mayWait: true }
 }
@@ -19,7 +19,7 @@ export function gpuWork(
   sessions: readonly Pick<Session, 'id' | 'user' | 'node' | 'state' | 'cluster' | 'options'>[],
   jobs: readonly WorkbenchJob[],
 ): readonly GpuWork[] {
-  const hasGpus = ({ options }: GpuWish) => options?.gpus != null
+  const hasGpus = ({ options }: GpuRequest) => options?.gpus != null
   return [
     ...sessions
       .filter((session) => hasGpus(session) && !isFinal(session.state))

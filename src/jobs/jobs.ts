@@ -9,8 +9,8 @@ import type { Idempotency } from '../sessions/session-store.ts'
 import type { AllowedCommands } from './requests/allowed-commands.ts'
 import type { BatchPlan } from './batch/batch-plan.ts'
 import { checkRequest } from './requests/check-request.ts'
-import { jobPlacementWish } from './held-job.ts'
-import { jobRequest, repeatedRequest, type JobWish } from './requests/job-request.ts'
+import { jobPlacementRequest } from './held-job.ts'
+import { jobRequest, repeatedRequest, type PartialJobRequest } from './requests/job-request.ts'
 import { stoppedBy, type Stopper, stoppedWhileLost } from '../sessions/lost-sentences.ts'
 import type { JobChanges, JobListQuery, JobStore, NewJob } from './job-store.ts'
 import type { RunningJobs } from './running-jobs.ts'
@@ -75,14 +75,14 @@ export class Jobs {
    */
   async submitJob(
     user: string,
-    wish: JobWish,
+    request: PartialJobRequest,
     once?: Idempotency,
     from: JobSource = {},
   ): Promise<SubmittedJob> {
     const replayed = await this.#replay(user, once)
     if (replayed !== undefined) return { job: replayed, replayed: true }
-    const { job, maxUnfinished } = await this.prepare(user, wish, from, 'user')
-    const inserted = await this.#deps.placement.place(jobPlacementWish(job), async (node) => {
+    const { job, maxUnfinished } = await this.prepare(user, request, from, 'user')
+    const inserted = await this.#deps.placement.place(jobPlacementRequest(job), async (node) => {
       const placed = { ...job, node }
       return this.#known(
         once === undefined
@@ -91,7 +91,7 @@ export class Jobs {
       )
     })
     // Another request with the same key was faster.
-    if (inserted === undefined) return this.submitJob(user, wish, once, from)
+    if (inserted === undefined) return this.submitJob(user, request, once, from)
     this.#deps.reconcile()
     return { job: inserted, replayed: false }
   }
@@ -103,7 +103,7 @@ export class Jobs {
    */
   async prepare(
     user: string,
-    wish: JobWish,
+    wish: PartialJobRequest,
     { session = null, schedule = null, tick = null, origin }: JobSource = {},
     by: Submitter = 'schedule',
   ): Promise<{ readonly job: Omit<NewJob, 'node'>; readonly maxUnfinished: number | null }> {
@@ -116,8 +116,8 @@ export class Jobs {
   }
 
   /** Returns what the `#SBATCH` lines of a request's script would do; undefined if it has none. Throws like `prepare`. */
-  async planScript(user: string, wish: JobWish): Promise<BatchPlan | undefined> {
-    return this.#deps.scripts.plan((await this.#grant(user, wish)).request)
+  async planScript(user: string, request: PartialJobRequest): Promise<BatchPlan | undefined> {
+    return this.#deps.scripts.plan((await this.#grant(user, request)).request)
   }
 
   /** Returns the matching jobs, newest first. */
@@ -176,7 +176,7 @@ export class Jobs {
   }
 
   /** Validates a request, and returns it with its user and cluster, and with what the user's limits grant to it. */
-  async #grant(user: string, wish: JobWish) {
+  async #grant(user: string, wish: PartialJobRequest) {
     const request = jobRequest(wish)
     checkRequest(request, this.#deps.commands())
     checkWebhook(request.webhook, this.#deps.webhookHosts())

@@ -1,6 +1,6 @@
 import { AtelierError } from '../errors.ts'
 import { type ChosenApp, titleOfApp } from '../ides/apps/chosen-app.ts'
-import type { ChosenResources, ResourceWish } from './chosen-resources.ts'
+import type { ChosenResources, ResourceRequest } from './chosen-resources.ts'
 import type { UserLimits } from './limits.ts'
 
 const MIB = 1024 * 1024
@@ -8,12 +8,12 @@ const MIB = 1024 * 1024
 /** Returns the wish with a cluster of the app, unless the user has chosen one, directly or perhaps by a profile. */
 export function inClusterOf(
   { table: { clusters } }: ChosenApp,
-  wish: ResourceWish,
+  request: ResourceRequest,
   standard: string,
-): ResourceWish {
-  if (clusters === undefined || wish.cluster != null) return wish
-  if (!clusters.includes(standard)) return { ...wish, cluster: clusters[0] }
-  return wish.profile === null ? { ...wish, cluster: standard } : wish
+): ResourceRequest {
+  if (clusters === undefined || request.cluster != null) return request
+  if (!clusters.includes(standard)) return { ...request, cluster: clusters[0] }
+  return request.profile === null ? { ...request, cluster: standard } : request
 }
 
 /**

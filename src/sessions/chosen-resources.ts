@@ -17,7 +17,7 @@ export interface Profile {
   readonly options: ResourceOptions | null
 }
 
-export interface ResourceWish {
+export interface ResourceRequest {
   /** The name of a resource profile; null for the default. */
   readonly profile: string | null
   readonly cluster?: string | null | undefined
@@ -46,7 +46,7 @@ const FREE = ['cpus', 'memoryMib', 'gpus', 'gpuType'] as const
  * or CLUSTER_UNKNOWN with the limit and what would be right.
  */
 export function chooseResources(
-  wish: ResourceWish,
+  request: ResourceRequest,
   {
     limits,
     profile: requested,
@@ -57,9 +57,9 @@ export function chooseResources(
     readonly offered: readonly Profile[]
   },
 ): ChosenResources {
-  const options = wish.options ?? {}
+  const options = request.options ?? {}
   const isFree = requested === null && FREE.some((field) => options[field] != null)
-  const wanted = wish.cluster ?? null
+  const wanted = request.cluster ?? null
   if (requested !== null && wanted !== null && !runsIn(requested, wanted)) {
     const message = `The resource profile ${requested.name} runs in the cluster ${requested.cluster}.`
     throw new AtelierError('CLUSTER_UNKNOWN', message)
@@ -102,7 +102,7 @@ function runsIn(profile: Pick<Profile, 'cluster'>, cluster: string): boolean {
 }
 
 /** Returns the cluster that a request names; null for the default one. */
-export function clusterOf({ cluster = null }: Pick<ResourceWish, 'cluster'>): string | null {
+export function clusterOf({ cluster = null }: Pick<ResourceRequest, 'cluster'>): string | null {
   return own(cluster)
 }
 

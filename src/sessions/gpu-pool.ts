@@ -5,13 +5,13 @@ import type { ResourceOptions } from './resource-options.ts'
 import { type GpuClaim, type GpuPlan, planGpus } from './gpu-plan.ts'
 
 /** A session or job, as far as its GPUs are concerned. */
-export interface GpuWish {
+export interface GpuRequest {
   readonly cluster?: string | null | undefined
   readonly options?: ResourceOptions | null | undefined
 }
 
 /** A session or job that has not ended. A job `waits` until it is submitted to the Launcher. */
-export type GpuWork = GpuWish & Omit<GpuClaim, 'gpus'>
+export type GpuWork = GpuRequest & Omit<GpuClaim, 'gpus'>
 
 export interface GpuRoom {
   readonly total: number
@@ -58,7 +58,7 @@ export class GpuPool {
   }
 
   /** Returns how many GPUs of a node the work needs. It is 0 if no node has so many, so that the plugin refuses it. */
-  wanted({ cluster = null, options }: GpuWish): number {
+  wanted({ cluster = null, options }: GpuRequest): number {
     const gpus = options?.gpus ?? 0
     return gpus > 0 && gpus <= this.most(cluster) ? gpus : 0
   }
@@ -108,7 +108,7 @@ export class GpuPool {
   /** Throws LIMIT_REACHED if a session would give its user more GPUs than the limit allows. */
   async requireTotal(
     user: string,
-    session: GpuWish & { readonly id?: string | undefined },
+    session: GpuRequest & { readonly id?: string | undefined },
   ): Promise<void> {
     const wanted = this.wanted(session)
     const total = wanted === 0 ? undefined : await this.#deps.totalOf?.(user)

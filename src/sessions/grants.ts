@@ -7,7 +7,7 @@ import {
   clusterOf,
   mayUseImage,
   type Profile,
-  type ResourceWish,
+  type ResourceRequest,
   withoutNulls,
 } from './chosen-resources.ts'
 import { smaller } from './cluster-choices.ts'
@@ -137,7 +137,7 @@ export class Grants {
    * Returns the grant for a session. Throws IDE_NOT_ALLOWED, PROFILE_UNKNOWN, CLUSTER_UNKNOWN or
    * BAD_REQUEST.
    */
-  async grant(user: string, wanted: ResourceWish & { readonly ide: IdeName }): Promise<Grant> {
+  async grant(user: string, wanted: ResourceRequest & { readonly ide: IdeName }): Promise<Grant> {
     const limits = await this.#deps.limits.of(user)
     if (limits.ides?.includes(wanted.ide) === false) {
       const allowed = limits.ides.join(', ')
@@ -154,29 +154,35 @@ export class Grants {
    * Returns the grant for a job: for its whole request, or only for the name of a profile. Throws
    * PROFILE_UNKNOWN, CLUSTER_UNKNOWN or BAD_REQUEST.
    */
-  async grantJob(user: string, wanted: ResourceWish | string | null): Promise<JobGrant> {
+  async grantJob(user: string, wanted: ResourceRequest | string | null): Promise<JobGrant> {
     const limits = await this.#deps.limits.of(user)
-    const wish = typeof wanted === 'object' && wanted !== null ? wanted : { profile: wanted }
-    const resources = await this.#resources(user, wish, limits)
+    const request = typeof wanted === 'object' && wanted !== null ? wanted : { profile: wanted }
+    const resources = await this.#resources(user, request, limits)
     return { ...resources, maxUnfinished: maxUnfinishedJobs(limits) }
   }
 
   async #resources(
     user: string,
-    wish: ResourceWish,
+    request: ResourceRequest,
     limits: UserLimits,
   ): Promise<GrantedResources> {
-    const profile = await this.#deps.profiles.choose(user, wish.profile)
-    const names = [wish.cluster, wish.options, limits.clusters, profile?.cluster, profile?.options]
+    const profile = await this.#deps.profiles.choose(user, request.profile)
+    const names = [
+      request.cluster,
+      request.options,
+      limits.clusters,
+      profile?.cluster,
+      profile?.options,
+    ]
     if (names.every((each) => each == null)) {
       return { profile: profile?.name ?? null, limits: sessionLimits(profile, limits) }
     }
-    const requested = wish.profile === null ? null : profile
+    const requested = request.profile === null ? null : profile
     const offered = await this.#deps.profiles.list(user)
-    const chosen = chooseResources(wish, { limits, profile: requested, offered })
+    const chosen = chooseResources(request, { limits, profile: requested, offered })
     const { cluster, ...resources } = chosen
     // Otherwise the name in the request stays, which users can search for.
-    const isOther = cluster !== clusterOf(wish)
+    const isOther = cluster !== clusterOf(request)
     return { ...resources, ...(isOther && { cluster }) }
   }
 }

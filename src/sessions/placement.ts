@@ -4,7 +4,13 @@ import { AtelierError, errorMessage } from '../errors.ts'
 import type { Log } from '../log.ts'
 import { ownCommand } from '../system/own-command.ts'
 import { allNodesFull, NodeFull } from './capacity.ts'
-import { type GpuPool, gpusInUse, type GpuWish, type GpuWork, nodesWithGpus } from './gpu-pool.ts'
+import {
+  type GpuPool,
+  gpusInUse,
+  type GpuRequest,
+  type GpuWork,
+  nodesWithGpus,
+} from './gpu-pool.ts'
 import type { PlacementProgram } from './placement-program.ts'
 import { isFinal, type Session } from './session.ts'
 
@@ -18,13 +24,13 @@ export interface Standing {
 }
 
 /** The request for a node. */
-interface PlacementWish extends PlacementRequest {
+interface PlacementRequest extends PlacementInput {
   /** A node to use only if no other node accepts the session. */
   readonly last?: string
   /** The nodes that the work leaves or has failed on. Unhealthy nodes are of no use then. */
   readonly except?: readonly string[]
   /** The session or job, which may need GPUs. */
-  readonly work?: GpuWish
+  readonly work?: GpuRequest
   /** True for a job, which can wait on a node whose GPUs are in use. */
   readonly mayWait?: boolean
   /** True if a node with a deadline is of no use. */
@@ -70,12 +76,12 @@ export class Placement {
    * towards its node until `put` returns, so that simultaneous starts spread out; `put` must make
    * the row known before.
    */
-  async place<T>(wish: PlacementWish, put: (node: string) => Promise<T>): Promise<T> {
-    const refused = new Set(wish.except)
+  async place<T>(request: PlacementRequest, put: (node: string) => Promise<T>): Promise<T> {
+    const refused = new Set(request.except)
     let hasFull = false
     for (;;) {
-      const placing = await this.#choose(wish, refused)
-      if (placing === undefined) throw hasFull ? allNodesFull() : this.#refusal(wish, refused)
+      const placing = await this.#choose(request, refused)
+      if (placing === undefined) throw hasFull ? allNodesFull() : this.#refusal(request, refused)
       try {
         if (await this.#isThere(placing.node)) return await put(placing.node)
         refused.add(placing.node)
@@ -96,7 +102,7 @@ export class Placement {
   async placeOn<T>(
     node: string,
     put: (node: string) => Promise<T>,
-    { work = {} }: Pick<PlacementWish, 'work'> = {},
+    { work = {} }: Pick<PlacementRequest, 'work'> = {},
   ): Promise<T> {
     const member = this.#deps.members().find(({ name }) => name === node)
     if (member === undefined) throw notOnline(node)
@@ -118,14 +124,17 @@ export class Placement {
   }
 
   // Count the choice immediately, before another request can choose.
-  async #choose(wish: PlacementWish, refused: ReadonlySet<string>): Promise<GpuWork | undefined> {
-    const named = await this.#ask(wish, refused)
+  async #choose(
+    request: PlacementRequest,
+    refused: ReadonlySet<string>,
+  ): Promise<GpuWork | undefined> {
+    const named = await this.#ask(request, refused)
     // The nodes may have changed while the program was running.
-    const candidates = this.#candidates(wish, refused)
+    const candidates = this.#candidates(request, refused)
     const isThere = candidates.some(({ name }) => name === named)
-    const node = isThere ? named : this.#byStrategy(wish, candidates)
+    const node = isThere ? named : this.#byStrategy(request, candidates)
     if (node === undefined) return undefined
-    const placing = { ...wish.work, node, waits: wish.mayWait === true }
+    const placing = { ...request.work, node, waits: request.mayWait === true }
     this.#placing.add(placing)
     return placing
   }
@@ -139,12 +148,12 @@ export class Placement {
     )
   }
 
-  async #ask(wish: PlacementWish, refused: ReadonlySet<string>): Promise<string | undefined> {
+  async #ask(request: PlacementRequest, refused: ReadonlySet<string>): Promise<string | undefined> {
     if (this.#deps.program === undefined) return undefined
-    const candidates = this.#candidates(wish, refused)
+    const candidates = this.#candidates(request, refused)
     if (candidates.length === 0) return undefined
     try {
-      return await this.#deps.program.choose(wish.user, candidates)
+      return await this.#deps.program.choose(request.user, candidates)
     } catch (error) {
       this.#deps.log.warn(
         { problem: errorMessage(error), strategy: this.#deps.strategy },
@@ -154,29 +163,29 @@ export class Placement {
     }
   }
 
-  #byStrategy(wish: PlacementWish, candidates: readonly Member[]): string | undefined {
+  #byStrategy(request: PlacementRequest, candidates: readonly Member[]): string | undefined {
     const placing = [...this.#placing].map(({ node }) => node)
     const members = withFresherFigures(candidates, this.#deps.sessions(), placing, Date.now())
-    return place(this.#deps.strategy, members, wish)?.name
+    return place(this.#deps.strategy, members, request)?.name
   }
 
-  #candidates(wish: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
-    const [open, closing] = [this.#open(wish, refused), this.#closing(wish, refused)]
+  #candidates(request: PlacementRequest, refused: ReadonlySet<string>): readonly Member[] {
+    const [open, closing] = [this.#open(request, refused), this.#closing(request, refused)]
     const bestOf = (isFit: (member: Member) => boolean) => {
-      const fit = this.#withGpus(open.filter(isFit), wish)
-      return fit.length > 0 ? fit : this.#withGpus(closing.filter(isFit), wish).slice(0, 1)
+      const fit = this.#withGpus(open.filter(isFit), request)
+      return fit.length > 0 ? fit : this.#withGpus(closing.filter(isFit), request).slice(0, 1)
     }
     const all =
-      this.#tiers(wish)
+      this.#tiers(request)
         .map(bestOf)
         .find((members) => members.length > 0) ?? []
-    const preferred = all.filter(({ name }) => name !== wish.last)
+    const preferred = all.filter(({ name }) => name !== request.last)
     return preferred.length > 0 ? preferred : all
   }
 
   /** Returns the conditions that the standing of a node may meet, best first. */
-  #tiers(wish: PlacementWish): readonly ((member: Member) => boolean)[] {
-    const { mayWait = false, except, work } = wish
+  #tiers(request: PlacementRequest): readonly ((member: Member) => boolean)[] {
+    const { mayWait = false, except, work } = request
     const isLocalSession = !mayWait && work?.cluster == null
     const isMove = except !== undefined
     // Only work that still has its second try can be a trial.
@@ -199,15 +208,15 @@ export class Placement {
     return [...starting, ...this.#placing].some(({ node }) => node === name)
   }
 
-  #open(wish: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
+  #open(request: PlacementRequest, refused: ReadonlySet<string>): readonly Member[] {
     // Gossip spreads a drain later than the database does.
     const closing = this.#deps.lastResorts?.(true) ?? []
     return this.#able(refused).filter((each) => takesSessions(each) && !closing.includes(each.name))
   }
 
   /** Returns the nodes with a deadline that accept the work, best first, as if they were not draining. */
-  #closing(wish: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
-    const names = wish.onlyOpen ? [] : (this.#deps.lastResorts?.(wish.mayWait === true) ?? [])
+  #closing(request: PlacementRequest, refused: ReadonlySet<string>): readonly Member[] {
+    const names = request.onlyOpen ? [] : (this.#deps.lastResorts?.(request.mayWait === true) ?? [])
     const able = this.#able(refused)
     return names
       .flatMap((name) => able.filter((each) => each.name === name && each.state === 'alive'))
@@ -220,7 +229,7 @@ export class Placement {
 
   #withGpus(
     members: readonly Member[],
-    { work = {}, mayWait = false, seed }: Partial<PlacementWish>,
+    { work = {}, mayWait = false, seed }: Partial<PlacementRequest>,
   ): readonly Member[] {
     const { gpus } = this.#deps
     const wanted = gpus?.wanted(work) ?? 0
@@ -229,9 +238,9 @@ export class Placement {
   }
 
   /** Returns the error if no node is a candidate. */
-  #refusal(wish: PlacementWish, refused: ReadonlySet<string>): AtelierError {
-    const open = [...this.#open(wish, refused), ...this.#closing(wish, refused)]
-    const wanted = this.#deps.gpus?.wanted(wish.work ?? {}) ?? 0
+  #refusal(request: PlacementRequest, refused: ReadonlySet<string>): AtelierError {
+    const open = [...this.#open(request, refused), ...this.#closing(request, refused)]
+    const wanted = this.#deps.gpus?.wanted(request.work ?? {}) ?? 0
     if (wanted > 0 && open.some((each) => !this.#isUnhealthy(each))) return gpusInUse(wanted)
     return open[0] ? this.#cannotStart(open[0].name) : new AtelierError('NO_NODE')
   }
@@ -316,7 +325,7 @@ export const PLACEMENT_STRATEGIES = [
 
 export type PlacementStrategy = (typeof PLACEMENT_STRATEGIES)[number]
 
-interface PlacementRequest {
+interface PlacementInput {
   readonly user: string
   /**
    * Determines the result of `random`: the same seed gives the same member. For example, the id of
@@ -325,7 +334,7 @@ interface PlacementRequest {
   readonly seed: string
 }
 
-type Choose = (members: readonly Member[], request: PlacementRequest) => Member | undefined
+type Choose = (members: readonly Member[], request: PlacementInput) => Member | undefined
 
 /** True if the member accepts new sessions: it is alive and not draining. */
 export function takesSessions({ state, meta }: Member): boolean {
@@ -339,7 +348,7 @@ export function takesSessions({ state, meta }: Member): boolean {
 export function place(
   strategy: PlacementStrategy,
   members: readonly Member[],
-  request: PlacementRequest,
+  request: PlacementInput,
 ): Member | undefined {
   const candidates = members.filter(takesSessions).sort((a, b) => (a.name < b.name ? -1 : 1))
   return CHOOSE[strategy](candidates, request)

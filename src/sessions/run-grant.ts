@@ -5,7 +5,7 @@ import type { Ide } from '../ides/ide.ts'
 import { isSshOnly } from '../ides/ssh/ssh-only.ts'
 import type { ExternalClusters } from '../launcher/external-clusters.ts'
 import { inClusterOf, withNeedsOf } from './app-needs.ts'
-import type { ResourceWish } from './chosen-resources.ts'
+import type { ResourceRequest } from './chosen-resources.ts'
 import type { Grants } from './grants.ts'
 import { HelperUnavailable } from './helper/helper-error.ts'
 import { type Limits, requireSsh } from './limits.ts'
@@ -30,21 +30,21 @@ export interface RunGrantDeps {
 export async function grantRun(
   deps: RunGrantDeps,
   user: string,
-  wanted: ResourceWish & WantedVersions & { readonly ide: IdeName; readonly id?: string },
+  wanted: ResourceRequest & WantedVersions & { readonly ide: IdeName; readonly id?: string },
   app: ChosenApp | undefined,
 ): Promise<NewGrant> {
   const { ide, options = null } = wanted
   const { defaultCluster } = deps
   if (app !== undefined && isSshOnly(app.table)) requireSsh(await deps.userLimits.of(user))
-  const wish = app === undefined ? wanted : inClusterOf(app, wanted, defaultCluster)
-  const granted = await deps.grants.grant(user, { ...wish, ide })
+  const request = app === undefined ? wanted : inClusterOf(app, wanted, defaultCluster)
+  const granted = await deps.grants.grant(user, { ...request, ide })
   if (app === undefined)
     await deps.ideOf(ide).command({ sessionId: '', prefix: '', home: '/', secret: '' })
   await deps.versions.choose(user, ide, wanted).catch((error: unknown) => {
     // The session then waits for the helper, and the reconciler checks the versions.
     if (!(error instanceof HelperUnavailable)) throw error
   })
-  const cluster = await deps.externalClusters.forSession(granted.cluster ?? wish.cluster ?? null)
+  const cluster = await deps.externalClusters.forSession(granted.cluster ?? request.cluster ?? null)
   const grant = { options, ...granted, user, cluster }
   const whole =
     app === undefined

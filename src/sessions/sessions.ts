@@ -288,13 +288,13 @@ export class Sessions {
       const isLost = session.state === 'Lost'
       const app = isLost ? undefined : session.app && chooseAppAgain(this.#deps.apps(), session.app)
       const grant = isLost ? undefined : await grantRun(this.#deps, user, session, app)
-      const wish = {
+      const request = {
         user,
         seed: id,
         work: grant ?? session,
         ...(isLost && { last: session.node }),
       }
-      const restarted = await this.#deps.placement.place(wish, async (node) =>
+      const restarted = await this.#deps.placement.place(request, async (node) =>
         this.#rows.known(await this.#deps.store.restart(id, session.version, node, grant, origin)),
       )
       if (restarted !== undefined) {

@@ -4,7 +4,7 @@ import { asAtelierError } from '../errors.ts'
 import { emptyReport } from '../launcher/service/team-folders.ts'
 import type { Log } from '../log.ts'
 import type { Task } from '../system/task.ts'
-import { orderOf, stateOf, type Team, type TeamRole, wishOf } from './team.ts'
+import { orderOf, stateOf, type Team, type TeamRole, desiredStateKey } from './team.ts'
 import type { TeamDeps } from './team-parts.ts'
 import { orderNow } from './teams.ts'
 
@@ -91,7 +91,8 @@ export class ReconcileTeams implements Task {
     const { store, order, reconcile } = this.#deps
     const [team] = await store.list(name)
     if (team === undefined) return
-    const hasChanged = async () => (await store.list(name)).some((t) => wishOf(t) !== wishOf(team))
+    const hasChanged = async () =>
+      (await store.list(name)).some((t) => desiredStateKey(t) !== desiredStateKey(team))
     let last = emptyReport()
     try {
       await store.note(team, last)

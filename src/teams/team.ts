@@ -33,7 +33,7 @@ export interface Team {
   readonly mayCopy: boolean
   /** True until the files of an adopted folder have the team's permissions. */
   readonly isAdopting: boolean
-  /** The `wishOf` that the last finished order had. */
+  /** The `desiredStateKey` that the last finished order had. */
   readonly tried: string | null
   /** Reports that release 0.3.0 has stored lack some fields. */
   readonly report: Partial<TeamReport> | null
@@ -77,13 +77,13 @@ export function ownersOf({ members }: Team): readonly Member[] {
 }
 
 /** Returns a text that changes whenever the folder needs a new order. */
-export function wishOf(team: Team): string {
+export function desiredStateKey(team: Team): string {
   return JSON.stringify([team.repairs, orderOf(team).grants])
 }
 
 /** Returns whether the folder matches the team. */
 export function stateOf(team: Team): 'ready' | 'changing' | 'failed' {
-  if (team.tried !== wishOf(team)) return 'changing'
+  if (team.tried !== desiredStateKey(team)) return 'changing'
   return team.report?.problem == null ? 'ready' : 'failed'
 }
 

@@ -1,7 +1,11 @@
 import t from 'tap'
 import { configSchema } from '../../src/config/schema.ts'
 import { chatMessage } from '../../src/deliveries/webhooks/chat-message.ts'
-import { jobRequest, type JobWish, repeatedRequest } from '../../src/jobs/requests/job-request.ts'
+import {
+  jobRequest,
+  type PartialJobRequest,
+  repeatedRequest,
+} from '../../src/jobs/requests/job-request.ts'
 import { checkNotify } from '../../src/jobs/mail/check-notify.ts'
 import { mailsOfWorkAtRisk } from '../../src/nodes/work-at-risk.ts'
 import { workbenchJob } from '../fixtures/jobs/job.ts'
@@ -10,14 +14,14 @@ import { documentReader } from '../../src/api/mail/read-document.ts'
 
 const MAIL = { host: 'smtp.invalid', from: 'a@example.com', reader_domains: ['Example.org'] }
 
-const check = (wish: JobWish, mail: object = MAIL) =>
+const check = (request: PartialJobRequest, mail: object = MAIL) =>
   checkNotify(
     {
       live: { config: configSchema.parse({ data: { directory: '/nowhere' }, mail }) },
       store: { settingsOf: async () => ({ muted: [], email: null }) },
     },
     'ann',
-    jobRequest({ script: '/a.ipynb', ...wish }),
+    jobRequest({ script: '/a.ipynb', ...request }),
   )
 
 t.test('a document goes only to one plain address in an allowed domain', async (t) => {

@@ -14,7 +14,7 @@ import { silent } from '../fixtures/silent-log.ts'
 import { standingOf } from '../../src/nodes/health/node-health.ts'
 import { hasRoomToMove } from '../../src/nodes/maintenance/room-to-move.ts'
 import { DeadServers } from '../../src/nodes/recovery/dead-servers.ts'
-import type { GpuWish } from '../../src/sessions/gpu-pool.ts'
+import type { GpuRequest } from '../../src/sessions/gpu-pool.ts'
 
 const HOUR = 3_600_000
 export const WANTED = { ide: 'rstudio', name: null, python: null, r: null, profile: null } as const
@@ -37,7 +37,7 @@ export async function clusterOf(t: Test, ...names: string[]) {
   const gpuRooms = new Map<string, { total: number; unused: number; free: number }>()
   const room = {
     nodeLimit: undefined as number | undefined,
-    gpus: { wanted: ({ options }: GpuWish) => options?.gpus ?? 0, rooms: () => gpuRooms },
+    gpus: { wanted: ({ options }: GpuRequest) => options?.gpus ?? 0, rooms: () => gpuRooms },
   }
   const maintenance: Maintenance = new Maintenance({
     nodes,

@@ -27,8 +27,8 @@ const granted = (
   }).limits
 
 t.test('an app runs in one of its clusters', async (t) => {
-  const clusterFor = (clusters: string[], wish = {}) =>
-    inClusterOf(appWith({ clusters }), { profile: null, ...wish }, 'Local').cluster
+  const clusterFor = (clusters: string[], request = {}) =>
+    inClusterOf(appWith({ clusters }), { profile: null, ...request }, 'Local').cluster
   t.strictSame(
     [
       clusterFor(['A', 'B']),

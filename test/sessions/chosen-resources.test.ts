@@ -11,10 +11,10 @@ function grants(...settings: string[]) {
   const limits = { of: async (user: string) => userLimits(config.limits, user, []) }
   const profiles = new Profiles({ configured: () => config.profiles, limits })
   const all = new Grants({ limits, profiles })
-  return async (wish: Partial<Parameters<Grants['grant']>[1]>) => ({
+  return async (request: Partial<Parameters<Grants['grant']>[1]>) => ({
     // As in a session, where the request applies unless the grant says otherwise.
-    cluster: wish.cluster ?? null,
-    ...(await all.grant('ada', { ide: 'vscode', profile: null, ...wish })),
+    cluster: request.cluster ?? null,
+    ...(await all.grant('ada', { ide: 'vscode', profile: null, ...request })),
   })
 }
 
@@ -41,8 +41,8 @@ t.test('a session with the settings of an earlier one gets the same again', asyn
     { profile: 'gpu', options: { timeLimitSeconds: 600, account: 'lab' } },
     { cluster: 'Slurm', options: { cpus: 3, memoryMib: 512, queue: 'short' } },
   ]
-  for (const wish of wishes) {
-    const { profile, cluster, options = null, limits } = await grant(wish)
+  for (const request of wishes) {
+    const { profile, cluster, options = null, limits } = await grant(request)
     t.match(await grant({ profile, cluster, options }), { profile, cluster, options, limits })
   }
 })

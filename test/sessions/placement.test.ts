@@ -56,7 +56,7 @@ const refusing =
     if (drained.includes(node)) throw new AtelierError('NO_NODE')
     return node
   }
-const wish = { user: 'ada', seed: 's' }
+const request = { user: 'ada', seed: 's' }
 
 t.test('places a session on the least loaded node', async (t) => {
   const cases: [string, PlacementStrategy, Member[], Session[], string][] = [
@@ -155,13 +155,13 @@ t.test('rejects with NO_NODE if no node accepts sessions', async (t) => {
 
 t.test('tries the next node if a node refuses the session', async (t) => {
   const { placement } = placing('sessions', [member('a'), member('b'), member('c')])
-  t.equal(await placement.place(wish, refusing('a')), 'b')
-  t.equal(await placement.place(wish, refusing('a', 'b')), 'c')
-  await t.rejects(placement.place(wish, refusing('a', 'b', 'c')), { code: 'NO_NODE' })
-  const broken = placement.place(wish, () => Promise.reject(new Error('another error')))
+  t.equal(await placement.place(request, refusing('a')), 'b')
+  t.equal(await placement.place(request, refusing('a', 'b')), 'c')
+  await t.rejects(placement.place(request, refusing('a', 'b', 'c')), { code: 'NO_NODE' })
+  const broken = placement.place(request, () => Promise.reject(new Error('another error')))
   await t.rejects(broken, /another error/, 'other errors are not retried on another node')
   t.equal(
-    await placement.place(wish, refusing()),
+    await placement.place(request, refusing()),
     'a',
     'failed placements do not count as sessions',
   )
@@ -169,9 +169,11 @@ t.test('tries the next node if a node refuses the session', async (t) => {
 
 t.test('the node given as `last` gets a session only if all others refuse it', async (t) => {
   const { placement } = placing('sessions', [member('a'), member('b')], [held('b')])
-  t.equal(await placement.place({ ...wish, last: 'a' }, refusing()), 'b')
-  t.equal(await placement.place({ ...wish, last: 'a' }, refusing('b')), 'a')
-  await t.rejects(placement.place({ ...wish, last: 'a' }, refusing('a', 'b')), { code: 'NO_NODE' })
+  t.equal(await placement.place({ ...request, last: 'a' }, refusing()), 'b')
+  t.equal(await placement.place({ ...request, last: 'a' }, refusing('b')), 'a')
+  await t.rejects(placement.place({ ...request, last: 'a' }, refusing('a', 'b')), {
+    code: 'NO_NODE',
+  })
 })
 
 t.test('a session for a named node is never placed on another node', async (t) => {
@@ -295,7 +297,7 @@ t.test(
     }
     const members = [member('a'), member('b'), member('c'), member('d', { draining: true })]
     const { placement, warned } = placing('sessions', members, [], program)
-    t.equal(await placement.place(wish, refusing('c')), 'b')
+    t.equal(await placement.place(request, refusing('c')), 'b')
     t.strictSame(asked, ['ada: a,b,c', 'ada: a,b'])
     t.strictSame(warned, [])
   },
@@ -334,7 +336,7 @@ t.test('skips a node that does not respond, even if it is still a member', async
       },
       log: silent,
     })
-  t.equal(await placement(['n1']).place(wish, refusing()), 'n2')
+  t.equal(await placement(['n1']).place(request, refusing()), 'n2')
   t.strictSame(asked, ['n1', 'n2'], 'checks the preferred node first')
-  await t.rejects(placement(['n1', 'n2']).place(wish, refusing()), { code: 'NO_NODE' })
+  await t.rejects(placement(['n1', 'n2']).place(request, refusing()), { code: 'NO_NODE' })
 })

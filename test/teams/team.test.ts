@@ -2,7 +2,14 @@ import t from 'tap'
 import { teamJson } from '../../src/api/teams/team-json.ts'
 import { type Entry, entryStep } from '../../src/teams/folder/entry-step.ts'
 import { HardLinks } from '../../src/teams/folder/hard-links.ts'
-import { type Member, orderOf, roleIn, stateOf, type Team, wishOf } from '../../src/teams/team.ts'
+import {
+  type Member,
+  orderOf,
+  roleIn,
+  stateOf,
+  type Team,
+  desiredStateKey,
+} from '../../src/teams/team.ts'
 
 const member = (name: string, role: Member['role'], isAbsent = false) => ({
   name,
@@ -39,7 +46,7 @@ t.test('a member whose account is gone has no role and no entry', async (t) => {
 t.test('a folder is ready until its access changes or a repair is requested', async (t) => {
   const ready = {
     ...teamOf(member('ann', 'editor')),
-    tried: wishOf(teamOf(member('ann', 'owner'))),
+    tried: desiredStateKey(teamOf(member('ann', 'owner'))),
   }
   t.equal(stateOf(ready), 'ready')
   t.equal(stateOf({ ...ready, repairs: 1 }), 'changing')

@@ -79,8 +79,8 @@ export function passwordRoutes(api: Api, deps: PasswordDeps): void {
     },
     ({ body, query, ctx }) => {
       const remoteHost = clientOf(ctx.req).address
-      const wish = deps.tickets.isWanted && { wantsTicket: true }
-      const ask = { ...body, remoteHost, converses: query.prompts === 'true', ...wish }
+      const request = deps.tickets.isWanted && { wantsTicket: true }
+      const ask = { ...body, remoteHost, converses: query.prompts === 'true', ...request }
       return respond(ctx, deps, body.user, () => launcher.authenticate(ask))
     },
   )

@@ -14,7 +14,7 @@ const noticeBody = z.looseObject({
 export type ClusterNotice = z.infer<typeof noticeBody>
 
 /** A new notice. Times are in ISO 8601; null means from now on, or without end. */
-interface NoticeWish {
+interface NoticeRequest {
   readonly text: string
   readonly severity: string
   readonly from: string | null
@@ -30,8 +30,8 @@ export class ClusterNotices extends ApiCalls {
   }
 
   /** Creates a notice, which all users see. */
-  async create(wish: NoticeWish): Promise<ClusterNotice> {
-    return noticeBody.parse(await this.client.request('POST', '/api/v1/notices', wish))
+  async create(request: NoticeRequest): Promise<ClusterNotice> {
+    return noticeBody.parse(await this.client.request('POST', '/api/v1/notices', request))
   }
 
   async remove(id: string): Promise<void> {

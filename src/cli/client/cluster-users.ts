@@ -85,9 +85,9 @@ export class ClusterUsers extends ApiCalls {
 
   async lock(
     name: string,
-    wish: { readonly reason: string | null; readonly stopWork: boolean },
+    request: { readonly reason: string | null; readonly stopWork: boolean },
   ): Promise<UserDetails> {
-    return detailsBody.parse(await this.client.request('PUT', `${pathOf(name)}/lock`, wish))
+    return detailsBody.parse(await this.client.request('PUT', `${pathOf(name)}/lock`, request))
   }
 
   async unlock(name: string): Promise<UserDetails> {
@@ -100,9 +100,9 @@ export class ClusterUsers extends ApiCalls {
 
   async rename(
     name: string,
-    wish: { readonly to: string; readonly keepAccount: boolean },
+    request: { readonly to: string; readonly keepAccount: boolean },
   ): Promise<UserDetails> {
-    return detailsBody.parse(await this.client.request('POST', `${pathOf(name)}/rename`, wish))
+    return detailsBody.parse(await this.client.request('POST', `${pathOf(name)}/rename`, request))
   }
 
   /** Frees a name, and returns the user who has its data now, and warnings about files that stay. */

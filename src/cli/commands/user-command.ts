@@ -120,18 +120,18 @@ function locking(context: CliContext): readonly Command[] {
     .option('--stop', 'stop the sessions and jobs of the user too')
     .action(
       async (name: string | undefined, options: Selecting & { reason?: string; stop?: true }) => {
-        const wish = { reason: options.reason ?? null, stopWork: options.stop === true }
+        const request = { reason: options.reason ?? null, stopWork: options.stop === true }
         const isMany = isSelection(name, options)
         const users = await usersOf(context, options)
         if (isMany) {
           return changeUsers(context, options, await selectUsers(context, users, options), {
             done: 'locked',
             skips: (each) => skipReason('lock', each),
-            apply: (each) => users.lock(each, wish).then(() => []),
+            apply: (each) => users.lock(each, request).then(() => []),
           })
         }
-        const user = await users.lock(name, wish)
-        const isRunning = !wish.stopWork && user.counts.sessions + user.counts.jobs > 0
+        const user = await users.lock(name, request)
+        const isRunning = !request.stopWork && user.counts.sessions + user.counts.jobs > 0
         const offer = `\nSessions or jobs are still running. To stop them: ${ownCommand(`user lock ${name} --stop`)}`
         print(context, options, { text: `${name}  locked${isRunning ? offer : ''}`, json: user })
       },
@@ -202,9 +202,9 @@ function handingOver(context: CliContext): readonly Command[] {
     .argument('<new-name>', 'the new name')
     .option('--keep-account', 'only the identity provider has the new name; account and home stay')
     .action(async (name: string, to: string, options: Options & { keepAccount?: true }) => {
-      const wish = { to, keepAccount: options.keepAccount === true }
-      const user = await (await usersOf(context, options)).rename(name, wish)
-      const text = `${name}  ${wish.keepAccount ? 'signs in as' : 'renamed to'} ${to}`
+      const request = { to, keepAccount: options.keepAccount === true }
+      const user = await (await usersOf(context, options)).rename(name, request)
+      const text = `${name}  ${request.keepAccount ? 'signs in as' : 'renamed to'} ${to}`
       print(context, options, { text, json: user })
       for (const warning of user.warnings ?? []) context.stderr.write(`Warning: ${warning}\n`)
     })

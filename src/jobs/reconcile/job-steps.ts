@@ -5,7 +5,7 @@ import type { Log } from '../../log.ts'
 import { HelperUnavailable } from '../../sessions/helper/helper-error.ts'
 import type { Placement } from '../../sessions/placement.ts'
 import { runningTime } from '../../system/running-time.ts'
-import { jobPlacementWish } from '../held-job.ts'
+import { jobPlacementRequest } from '../held-job.ts'
 import type { JobRuns } from './job-runs.ts'
 import { noAnswerSentence } from '../../sessions/lost-sentences.ts'
 import { DOES_NOT_FIT, endSentence, gpuSentence, NO_SERVER } from '../job-sentences.ts'
@@ -207,13 +207,13 @@ export class JobSteps {
     change: 'move' | 'retryStart',
     needs?: { mayWait: boolean; onlyOpen: boolean },
   ): Promise<boolean> {
-    const wish = {
-      ...jobPlacementWish(job),
+    const request = {
+      ...jobPlacementRequest(job),
       except: [job.node, job.failedOn ?? job.node],
       ...needs,
     }
     try {
-      await this.#deps.placement.place(wish, async (to) => {
+      await this.#deps.placement.place(request, async (to) => {
         const moved = await this.#deps.store[change](job.id, job.version, to)
         if (moved !== undefined) this.#deps.unfinished.apply([moved])
       })

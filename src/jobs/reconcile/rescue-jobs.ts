@@ -1,5 +1,5 @@
 import { asAtelierError } from '../../errors.ts'
-import { jobPlacementWish } from '../held-job.ts'
+import { jobPlacementRequest } from '../held-job.ts'
 import type { JobStore } from '../job-store.ts'
 import type { RunningJobs } from '../running-jobs.ts'
 import type { TakeBackGate } from '../take-back/take-back-jobs.ts'
@@ -69,7 +69,7 @@ export class RescueJobs implements Task {
     const { id, version, node } = job
     try {
       const moved = await this.#deps.placement.place(
-        { ...jobPlacementWish(job), last: node },
+        { ...jobPlacementRequest(job), last: node },
         (to) => this.#deps.store.move(id, version, to),
       )
       if (moved === undefined) return

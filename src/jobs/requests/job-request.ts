@@ -3,7 +3,7 @@ import { kindOfFile } from './file-kinds.ts'
 import type { JobKind, JobRequest, Notify, WorkbenchJob } from '../workbench-job.ts'
 
 /** A request for a job. Omitted fields get their defaults. */
-export type JobWish = {
+export type PartialJobRequest = {
   readonly [K in Exclude<keyof JobRequest, 'kernel'>]?: JobRequest[K] | undefined
 } & {
   readonly kernel?: string | null | undefined
@@ -15,29 +15,29 @@ export type JobWish = {
  * Adds the defaults to a request. Throws BAD_REQUEST if it names neither a script nor a command, or
  * both.
  */
-export function jobRequest(wish: JobWish): JobRequest {
-  const { script = null, command = null } = wish
+export function jobRequest(request: PartialJobRequest): JobRequest {
+  const { script = null, command = null } = request
   if ((script === null) === (command === null)) {
     throw new AtelierError('BAD_REQUEST', 'script: give either a script or a command.')
   }
   return {
     script,
     command,
-    kind: kindOf(wish),
-    name: wish.name || nameOf(script ?? command ?? ''),
-    args: wish.args ?? [],
-    environment: wish.environment ?? {},
-    workingDirectory: wish.workingDirectory ?? null,
-    python: wish.python ?? null,
-    ...(wish.keptEnvironment !== undefined && { keptEnvironment: wish.keptEnvironment }),
-    ...(wish.followsFirstLine && { followsFirstLine: true }),
-    ...(wish.kernel && { kernel: wish.kernel }),
-    r: wish.r ?? null,
-    cluster: wish.cluster ?? null,
-    options: wish.options ?? null,
-    profile: wish.profile ?? null,
-    webhook: wish.webhook ?? null,
-    ...notifyField(wish.notify),
+    kind: kindOf(request),
+    name: request.name || nameOf(script ?? command ?? ''),
+    args: request.args ?? [],
+    environment: request.environment ?? {},
+    workingDirectory: request.workingDirectory ?? null,
+    python: request.python ?? null,
+    ...(request.keptEnvironment !== undefined && { keptEnvironment: request.keptEnvironment }),
+    ...(request.followsFirstLine && { followsFirstLine: true }),
+    ...(request.kernel && { kernel: request.kernel }),
+    r: request.r ?? null,
+    cluster: request.cluster ?? null,
+    options: request.options ?? null,
+    profile: request.profile ?? null,
+    webhook: request.webhook ?? null,
+    ...notifyField(request.notify),
   }
 }
 
@@ -61,7 +61,7 @@ export function repeatedRequest(job: WorkbenchJob): JobRequest {
   return jobRequest({ ...job, ...job.batch?.applied?.chosen, notify })
 }
 
-function kindOf({ kind, script, command }: JobWish): JobKind {
+function kindOf({ kind, script, command }: PartialJobRequest): JobKind {
   if (command != null) {
     if (kind === undefined || kind === 'command') return 'command'
     throw new AtelierError('BAD_REQUEST', 'kind: must be "command" for a command.')

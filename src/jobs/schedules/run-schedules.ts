@@ -1,4 +1,4 @@
-import { jobPlacementWish } from '../held-job.ts'
+import { jobPlacementRequest } from '../held-job.ts'
 import { asAtelierError, AtelierError } from '../../errors.ts'
 import type { Jobs } from '../jobs.ts'
 import type { TakeBackGate } from '../take-back/take-back-jobs.ts'
@@ -115,7 +115,7 @@ export class RunSchedules implements Task {
       schedule: id,
       tick,
     })
-    const outcome = await this.#deps.placement.place(jobPlacementWish(job), async (node) => {
+    const outcome = await this.#deps.placement.place(jobPlacementRequest(job), async (node) => {
       const made = await this.#deps.store.run(schedule, next, { ...job, node }, maxUnfinished)
       // Add the job to the cache while the placement still counts it, so that other jobs go to
       // other nodes.

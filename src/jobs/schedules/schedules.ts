@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { customAlphabet } from 'nanoid'
 import type { Origin } from '../../audit/audit-event.ts'
 import { AtelierError } from '../../errors.ts'
-import { jobRequest, type JobWish } from '../requests/job-request.ts'
+import { jobRequest, type PartialJobRequest } from '../requests/job-request.ts'
 import type { Jobs, SubmittedJob } from '../jobs.ts'
 import type { Limits } from '../../sessions/limits.ts'
 import type { Idempotency } from '../../sessions/session-store.ts'
@@ -18,19 +18,19 @@ const newId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12)
 const ATTEMPTS = 30
 
 /** A request for a new schedule. The default name is the name of what it runs. */
-type ScheduleWish = Omit<ScheduleChoice, 'request'> & { readonly request: JobWish }
+type ScheduleRequest = Omit<ScheduleChoice, 'request'> & { readonly request: PartialJobRequest }
 
 /**
  * Changes of a schedule's job request. A null value removes an environment variable; omitted
  * variables stay.
  */
-export type RequestEdit = Omit<JobWish, 'environment' | 'text'> & {
+export type RequestEdit = Omit<PartialJobRequest, 'environment' | 'text'> & {
   readonly environment?: Readonly<Record<string, string | null>> | undefined
 }
 
 /** Changes of a schedule. Omitted fields stay, also within `request`. */
 type ScheduleEdit = {
-  readonly [K in Exclude<keyof ScheduleWish, 'request'>]?: ScheduleWish[K] | undefined
+  readonly [K in Exclude<keyof ScheduleRequest, 'request'>]?: ScheduleRequest[K] | undefined
 } & { readonly request?: RequestEdit | undefined }
 
 /** Default limit of schedules per user, because their list has only one page. */
@@ -93,7 +93,7 @@ export class Schedules {
    * request's schedule instead. Throws BAD_REQUEST for an invalid time or job request, the errors
    * of submitting such a job, and LIMIT_REACHED.
    */
-  async createSchedule(user: string, wish: ScheduleWish, once?: Idempotency): Promise<Schedule> {
+  async createSchedule(user: string, wish: ScheduleRequest, once?: Idempotency): Promise<Schedule> {
     const id = once === undefined ? newId() : idOf(user, once)
     const earlier = once && (await this.#deps.store.get(id))
     if (earlier !== undefined) return earlier

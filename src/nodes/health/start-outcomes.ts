@@ -30,9 +30,9 @@ export class StartOutcomes {
     const { placement, store, sessionCache, log } = this.#deps
     const { id, user, node, epoch, version, isMovable } = session
     if (!isMovable) return false
-    const wish = { user, seed: id, work: session, except: [node] }
+    const request = { user, seed: id, work: session, except: [node] }
     try {
-      await placement.place(wish, async (to) => {
+      await placement.place(request, async (to) => {
         const moved = await store.retryStart(id, version, to, { ...failure, node, epoch })
         if (moved === undefined) return
         sessionCache.apply([moved])

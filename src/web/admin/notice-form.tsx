@@ -22,8 +22,8 @@ export function NoticeForm(): ReactNode {
   const submit = (event: FormEvent): void => {
     event.preventDefault()
     if (text.trim() === '' || create.isPending) return
-    const wish = { text, severity, dismissible, from: timeOf(from), until: timeOf(until) }
-    create.mutate(wish, { onSuccess: () => setText('') })
+    const request = { text, severity, dismissible, from: timeOf(from), until: timeOf(until) }
+    create.mutate(request, { onSuccess: () => setText('') })
   }
   return (
     <form onSubmit={submit} className={styles['form']} aria-label="New notice">

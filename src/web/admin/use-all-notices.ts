@@ -5,7 +5,7 @@ import { useChange, useItems } from '../api/use-read.ts'
 const ALL = ['notices-all'] as const
 
 /** The content of a new notice; times are ISO 8601. */
-type NoticeWish = Pick<NoticeJson, 'text' | 'severity' | 'until' | 'dismissible'> & {
+type NoticeRequest = Pick<NoticeJson, 'text' | 'severity' | 'until' | 'dismissible'> & {
   readonly from: string | null
 }
 
@@ -14,7 +14,7 @@ export function useAllNotices(): UseQueryResult<readonly NoticeJson[]> {
   return useItems(ALL, '/notices?all=true')
 }
 
-export function useCreateNotice(): UseMutationResult<NoticeJson, Error, NoticeWish> {
+export function useCreateNotice(): UseMutationResult<NoticeJson, Error, NoticeRequest> {
   return useChange(ALL, (api, body) => api.request<NoticeJson>('POST', '/notices', { body }))
 }
 

@@ -77,11 +77,11 @@ export function useStopSession(): SessionChange<{ force?: boolean }> {
 /** Changes a session, and shows the answer in all lists. `done` completes "… could not be". */
 export function useSessionChange<Wish>(
   done: string,
-  send: (api: Api, path: string, wish: Wish) => Promise<SessionView | null>,
+  send: (api: Api, path: string, request: Wish) => Promise<SessionView | null>,
 ): SessionChange<Wish> {
   const { api, cache } = useServices()
   return useMutation({
-    mutationFn: (wish) => send(api, `/sessions/${wish.session.id}`, wish),
+    mutationFn: (request) => send(api, `/sessions/${request.session.id}`, request),
     onSuccess: (answer, { session }) =>
       answer === null ? cache.remove(session.id) : cache.apply(answer),
     onError: (error, { session }) => {

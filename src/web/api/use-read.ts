@@ -45,12 +45,12 @@ export function useItems<T>(
 /** Sends a change, and then reads the queries below `queryKey` again. Also after a failure, which may come from outdated data. */
 export function useChange<T, Wish>(
   queryKey: QueryKey,
-  send: (api: Api, wish: Wish) => Promise<T>,
+  send: (api: Api, request: Wish) => Promise<T>,
 ): UseMutationResult<T, Error, Wish> {
   const { api } = useServices()
   const queries = useQueryClient()
   return useMutation({
-    mutationFn: (wish) => send(api, wish),
+    mutationFn: (request) => send(api, request),
     onSettled: () => queries.invalidateQueries({ queryKey }),
   })
 }

@@ -11,15 +11,15 @@ export function rememberIde(ide: IdeName): void {
 }
 
 /** Returns the IDE to preselect: the one in the settings or the last chosen one if installed, else the first installed one. */
-export function offeredIde(ides: readonly IdeOffer[], wish: IdeName | null): IdeName | null {
+export function offeredIde(ides: readonly IdeOffer[], request: IdeName | null): IdeName | null {
   const usable = ides.filter(({ state }) => state === 'installed')
-  const last = usable.find(({ name }) => name === (wish ?? recentIdes()[0]))
+  const last = usable.find(({ name }) => name === (request ?? recentIdes()[0]))
   return (last ?? usable[0])?.name ?? null
 }
 
 /** Returns the IDE in the settings or the last chosen one, if it is installed; null for users who have chosen none. */
-export function knownIde(ides: readonly IdeOffer[], wish: IdeName | null): IdeName | null {
-  const known = wish ?? recentIdes()[0]
+export function knownIde(ides: readonly IdeOffer[], request: IdeName | null): IdeName | null {
+  const known = request ?? recentIdes()[0]
   return ides.find(({ name, state }) => name === known && state === 'installed')?.name ?? null
 }
 

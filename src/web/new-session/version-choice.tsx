@@ -60,11 +60,11 @@ export function useVersionChoice(
         ? firstVersion(language, settings) || (language === 'python' ? remembered : '')
         : ''
     const begin = first === null ? usual : (first[language] ?? '')
-    const wish = chosen[language] ?? begin
-    const isOffered = offer.options.some(({ value }) => value === wish)
+    const request = chosen[language] ?? begin
+    const isOffered = offer.options.some(({ value }) => value === request)
     // The previous version is kept if the versions cannot be loaded.
     const unread = isLoading ? begin : (first?.[language] ?? '')
-    const value = versions === undefined ? unread : isOffered ? wish : ''
+    const value = versions === undefined ? unread : isOffered ? request : ''
     const choose = (id: string): void => setChosen((before) => ({ ...before, [language]: id }))
     const automatic = automaticLabel(language, versions ?? [], place)
     return { language, ...offer, automatic, value, choose }

@@ -21,13 +21,13 @@ t.test('derives the kind of a job from the file extension', async (t) => {
 t.test('a job runs either a file or a command', async (t) => {
   t.match(jobRequest({ command: 'nightly', name: 'Mine' }), { kind: 'command', name: 'Mine' })
   t.match(jobRequest({ command: 'nightly' }), strictly({ script: null, name: 'nightly', args: [] }))
-  for (const wish of [
+  for (const request of [
     {},
     { script: '/a.sh', command: 'nightly' },
     { command: 'nightly', kind: 'r' as const },
     { script: '/a.sh', kind: 'command' as const },
   ]) {
-    t.throws(() => jobRequest(wish), { code: 'BAD_REQUEST' }, JSON.stringify(wish))
+    t.throws(() => jobRequest(request), { code: 'BAD_REQUEST' }, JSON.stringify(request))
   }
 })
 

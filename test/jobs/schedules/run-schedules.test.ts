@@ -59,7 +59,7 @@ function nodeWith(due: readonly Schedule[] = [storedSchedule()]) {
         return { job: newJob({ user, name, schedule, tick }), maxUnfinished: 5 }
       },
     },
-    placement: { place: (wish, put) => (node.placed.push(wish), put('n2')) },
+    placement: { place: (request, put) => (node.placed.push(request), put('n2')) },
     gate: { isOpen: async () => node.isOpen },
     accounts: { check: async (user) => node.standings[user] ?? { admitted: true, role: 'user' } },
     maintenance: {

@@ -9,7 +9,7 @@ import { fakeTimers } from '../../fixtures/fake-timers.ts'
 import { request, storedSchedule } from './fixtures/schedules.ts'
 
 const at = (time: string) => new Date(`2026-01-01T${time}Z`)
-const WISH = {
+const REQUEST = {
   name: '',
   cron: '@hourly',
   timeZone: 'UTC',
@@ -71,7 +71,7 @@ function newSite() {
 
 t.test('a new schedule has plain fields, its environment, and its next run', async (t) => {
   const { schedules, rows } = newSite()
-  const made = await schedules.createSchedule('bob', WISH)
+  const made = await schedules.createSchedule('bob', REQUEST)
   t.match(made.id, /^[a-z0-9]{12}$/)
   t.strictSame(
     rows.get(made.id),
@@ -84,7 +84,7 @@ t.test('a new schedule has plain fields, its environment, and its next run', asy
       nextAt: at('13:00:00'),
     }),
   )
-  const paused = await schedules.createSchedule('bob', { ...WISH, name: 'Own', enabled: false })
+  const paused = await schedules.createSchedule('bob', { ...REQUEST, name: 'Own', enabled: false })
   t.strictSame([paused.name, paused.nextAt, rows.size], ['Own', null, 3])
 })
 
@@ -96,7 +96,7 @@ t.test('users have 100 schedules, unless their limits differ', async (t) => {
     [{ schedules: 3 }, 3],
   ] as const) {
     site.limits = limits
-    await site.schedules.createSchedule('ann', WISH)
+    await site.schedules.createSchedule('ann', REQUEST)
     t.equal(site.mostOfInserts.at(-1), most)
     t.strictSame(await site.schedules.scheduleLimits('ann'), { most, shortest: 600 })
   }
@@ -104,7 +104,7 @@ t.test('users have 100 schedules, unless their limits differ', async (t) => {
 
 t.test('a repeated request finds its schedule, and no other request does', async (t) => {
   const site = newSite()
-  const create = (user: string, once = ONCE) => site.schedules.createSchedule(user, WISH, once)
+  const create = (user: string, once = ONCE) => site.schedules.createSchedule(user, REQUEST, once)
   const made = await create('ann')
   t.match(made.id, /^[a-z0-9]{12}$/)
   await create('bob')
@@ -118,10 +118,10 @@ t.test('stores no schedule whose time or job is refused', async (t) => {
   const site = newSite()
   const often = { cron: '*/5 * * * *', enabled: false }
   const tooOften = { code: 'BAD_REQUEST', message: /at least 600 seconds apart/ }
-  await t.rejects(site.schedules.createSchedule('ann', { ...WISH, ...often }), tooOften)
+  await t.rejects(site.schedules.createSchedule('ann', { ...REQUEST, ...often }), tooOften)
   await t.rejects(site.change(often), tooOften)
   site.refusal = new AtelierError('PROFILE_UNKNOWN')
-  await t.rejects(site.schedules.createSchedule('ann', WISH), site.refusal)
+  await t.rejects(site.schedules.createSchedule('ann', REQUEST), site.refusal)
   await t.rejects(site.change({ request: { profile: 'huge' } }), site.refusal)
   t.strictSame([...site.rows.values()], [site.first])
 })

@@ -1,5 +1,5 @@
 import t, { type Test } from 'tap'
-import { jobPlacementWish } from '../../../src/jobs/held-job.ts'
+import { jobPlacementRequest } from '../../../src/jobs/held-job.ts'
 import { CheckHealth } from '../../../src/nodes/health/check-health.ts'
 import { healthOf } from '../../../src/nodes/health/node-health.ts'
 import { StartOutcomes } from '../../../src/nodes/health/start-outcomes.ts'
@@ -56,10 +56,10 @@ t.test('without a healthy node, sessions are refused with the reason and jobs wa
   for (const node of ['a', 'b']) await report(node, 'No homes.')
   await t.rejects(start(), { code: 'NO_NODE', message: /No homes/ })
   t.match(await start({ cluster: 'Slurm' }), { state: 'Starting' })
-  const wish = jobPlacementWish({ id: 'j', user: 'ann' })
-  t.match(await placement.place(wish, async (node) => node), /^[ab]$/)
+  const request = jobPlacementRequest({ id: 'j', user: 'ann' })
+  t.match(await placement.place(request, async (node) => node), /^[ab]$/)
   await t.rejects(
-    placement.place({ ...wish, except: ['a'] }, async (node) => node),
+    placement.place({ ...request, except: ['a'] }, async (node) => node),
     { code: 'NO_NODE' },
   )
   t.notOk(maintenance.holdsSchedules())

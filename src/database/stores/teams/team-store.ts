@@ -1,4 +1,4 @@
-import { type Team, type TeamStore, wishOf } from '../../../teams/team.ts'
+import { type Team, type TeamStore, desiredStateKey } from '../../../teams/team.ts'
 import type { Database } from '../../connect.ts'
 
 const HELD = `now() + interval '15 seconds'`
@@ -66,7 +66,7 @@ export function teamStore(database: Pick<Database, 'query'>): TeamStore {
     claim: (team) => changes(CLAIM, team),
     note(team, report) {
       const repaired = report.isDone && report.problem === null ? team.repairs : null
-      return run(NOTE, team.name, report, report.isDone ? wishOf(team) : null, repaired)
+      return run(NOTE, team.name, report, report.isDone ? desiredStateKey(team) : null, repaired)
     },
   }
 }
