@@ -1,4 +1,4 @@
-import { confirmationsWanted, suspicionTimeout, type Timing } from './timing.ts'
+import { requiredConfirmations, suspicionTimeout, type Timing } from './timing.ts'
 
 interface Suspicion {
   readonly incarnation: number
@@ -71,7 +71,7 @@ export class Suspicions {
     if (suspicion?.incarnation !== incarnation) return false
     const { accusers, members } = suspicion
     if (accusers.has(accuser)) return false
-    if (accusers.size > confirmationsWanted(members, this.#deps.timing)) return false
+    if (accusers.size > requiredConfirmations(members, this.#deps.timing)) return false
     accusers.add(accuser)
     this.#arm(host, suspicion)
     return true

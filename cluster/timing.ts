@@ -94,7 +94,7 @@ export function suspicionTimeout(
 ): number {
   const { suspicionMultiplier, suspicionMaxMultiplier, probeInterval } = timing
   const shortest = suspicionMultiplier * Math.max(1, Math.log10(members)) * probeInterval
-  const wanted = confirmationsWanted(members, timing)
+  const wanted = requiredConfirmations(members, timing)
   if (confirmations >= wanted) return Math.round(shortest)
   const longest = shortest * suspicionMaxMultiplier
   const confirmed = Math.log(confirmations + 1) / Math.log(wanted + 1)
@@ -102,7 +102,7 @@ export function suspicionTimeout(
 }
 
 /** Returns how many confirmations a suspicion needs: none if too few members remain besides suspect and accuser. */
-export function confirmationsWanted(members: number, { confirmations }: Timing): number {
+export function requiredConfirmations(members: number, { confirmations }: Timing): number {
   return members - 2 < confirmations ? 0 : confirmations
 }
 

@@ -42,7 +42,7 @@ export class SignOuts {
   readonly #everywhere = new Map<string, SignOut & { readonly before: number }>()
   readonly #unwritten = new Map<string, SignOut>()
   readonly #unread = new Set<string>()
-  #wanted: 'all' | 'recent' | undefined
+  #pendingRead: 'all' | 'recent' | undefined
   #working: Promise<void> | undefined
 
   constructor(deps: {
@@ -89,13 +89,13 @@ export class SignOuts {
   }
 
   resync(): void {
-    this.#wanted = 'all'
+    this.#pendingRead = 'all'
     this.#work()
   }
 
   /** Reads recent sign-outs soon, in case a hint was lost although the connection seemed to work. */
   refresh(): void {
-    this.#wanted ??= 'recent'
+    this.#pendingRead ??= 'recent'
     this.#work()
   }
 
@@ -145,7 +145,7 @@ export class SignOuts {
   }
 
   #hasWork(): boolean {
-    return this.#unwritten.size > 0 || this.#unread.size > 0 || this.#wanted !== undefined
+    return this.#unwritten.size > 0 || this.#unread.size > 0 || this.#pendingRead !== undefined
   }
 
   async #catchUp(): Promise<void> {
@@ -155,14 +155,14 @@ export class SignOuts {
       this.#unread.delete(id)
       if (found !== undefined) this.#apply(found)
     }
-    const wanted = this.#wanted
+    const wanted = this.#pendingRead
     if (wanted === undefined) return
-    this.#wanted = undefined
+    this.#pendingRead = undefined
     try {
       const found = await this.#deps.store.list(wanted === 'all' ? undefined : RECENT_SECONDS)
       for (const signOut of found) this.#apply(signOut)
     } catch (error) {
-      this.#wanted = wanted
+      this.#pendingRead = wanted
       throw error
     }
     this.#forgetOld()

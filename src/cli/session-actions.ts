@@ -85,13 +85,13 @@ export async function startSession(
   const folder =
     options.folder && absolutePath(options.folder, loginInUse(context, options) ? undefined : cwd())
   const started = await sessions.start({
-    ...wantedSession(ide, options),
+    ...toStartRequest(ide, options),
     ...(folder && { folder }),
   })
   await printStarted(context, options, { sessions, started })
 }
 
-export function wantedSession(ide: string, options: StartOptions): StartJson {
+export function toStartRequest(ide: string, options: StartOptions): StartJson {
   const { name, python, r, node, field: fields } = options
   const chosen = Object.entries({ name, python, r, node, fields }).filter(([, value]) => value)
   return { ide, ...Object.fromEntries(chosen), ...resourcesOf(options) }

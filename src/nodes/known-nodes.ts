@@ -14,7 +14,7 @@ export class KnownNodes extends EventEmitter<{ changed: [] }> {
   readonly #stopping = new AbortController()
   #rows: ReadonlyMap<string, NodeRow> = new Map()
   #readAt = -Infinity
-  #wanted = false
+  #isReadPending = false
   #reading: Promise<void> | undefined
 
   constructor({ store }: { store: Pick<NodeStore, 'all'> }) {
@@ -49,7 +49,7 @@ export class KnownNodes extends EventEmitter<{ changed: [] }> {
 
   /** Schedules a read of the table. Calls during a read cause one more read. */
   resync(): void {
-    this.#wanted = true
+    this.#isReadPending = true
     this.#reading ??= this.#readUntilQuiet().finally(() => {
       this.#reading = undefined
     })
@@ -72,13 +72,13 @@ export class KnownNodes extends EventEmitter<{ changed: [] }> {
 
   async #readUntilQuiet(): Promise<void> {
     const { signal } = this.#stopping
-    while (this.#wanted && !signal.aborted) {
-      this.#wanted = false
+    while (this.#isReadPending && !signal.aborted) {
+      this.#isReadPending = false
       try {
         await this.readAll()
       } catch {
         // Other parts log that the database is unavailable; just retry here.
-        this.#wanted = true
+        this.#isReadPending = true
         await delay(RETRY_MS, undefined, { signal }).catch(() => undefined)
       }
     }

@@ -58,7 +58,7 @@ export class GpuPool {
   }
 
   /** Returns how many GPUs of a node the work needs. It is 0 if no node has so many, so that the plugin refuses it. */
-  wanted({ cluster = null, options }: GpuRequest): number {
+  requiredGpus({ cluster = null, options }: GpuRequest): number {
     const gpus = options?.gpus ?? 0
     return gpus > 0 && gpus <= this.most(cluster) ? gpus : 0
   }
@@ -110,7 +110,7 @@ export class GpuPool {
     user: string,
     session: GpuRequest & { readonly id?: string | undefined },
   ): Promise<void> {
-    const wanted = this.wanted(session)
+    const wanted = this.requiredGpus(session)
     const total = wanted === 0 ? undefined : await this.#deps.totalOf?.(user)
     if (total === undefined || this.heldBy(user, session.id) + wanted <= total) return
     throw new AtelierError(
@@ -121,7 +121,7 @@ export class GpuPool {
 
   #claims(placing: readonly GpuWork[] = []): readonly GpuClaim[] {
     return [...this.#deps.work(), ...placing]
-      .map((each) => ({ ...each, gpus: this.wanted(each) }))
+      .map((each) => ({ ...each, gpus: this.requiredGpus(each) }))
       .filter(({ gpus }) => gpus > 0)
   }
 

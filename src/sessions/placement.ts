@@ -45,7 +45,7 @@ interface PlacementDeps {
   readonly lastResorts?: (mayWait: boolean) => readonly string[]
   /** Without it, all nodes are healthy. */
   readonly standing?: (node: string) => Standing
-  readonly gpus?: Pick<GpuPool, 'wanted' | 'rooms'>
+  readonly gpus?: Pick<GpuPool, 'requiredGpus' | 'rooms'>
   readonly strategy: PlacementStrategy
   /** If set, this program chooses first. The strategy is the fallback if the program fails. */
   readonly program?: Pick<PlacementProgram, 'choose'> | undefined
@@ -232,7 +232,7 @@ export class Placement {
     { work = {}, mayWait = false, seed }: Partial<PlacementRequest>,
   ): readonly Member[] {
     const { gpus } = this.#deps
-    const wanted = gpus?.wanted(work) ?? 0
+    const wanted = gpus?.requiredGpus(work) ?? 0
     if (gpus === undefined || wanted === 0) return members
     return nodesWithGpus(members, gpus.rooms([...this.#placing], seed), { wanted, mayWait })
   }
@@ -240,7 +240,7 @@ export class Placement {
   /** Returns the error if no node is a candidate. */
   #refusal(request: PlacementRequest, refused: ReadonlySet<string>): AtelierError {
     const open = [...this.#open(request, refused), ...this.#closing(request, refused)]
-    const wanted = this.#deps.gpus?.wanted(request.work ?? {}) ?? 0
+    const wanted = this.#deps.gpus?.requiredGpus(request.work ?? {}) ?? 0
     if (wanted > 0 && open.some((each) => !this.#isUnhealthy(each))) return gpusInUse(wanted)
     return open[0] ? this.#cannotStart(open[0].name) : new AtelierError('NO_NODE')
   }

@@ -1,6 +1,6 @@
 import type { IdeName } from '../config/ide-names.ts'
 import type { ChosenApp } from '../ides/apps/chosen-app.ts'
-import type { Versions, WantedVersions } from '../ides/environments/versions.ts'
+import type { Versions, RequestedVersions } from '../ides/environments/versions.ts'
 import type { Ide } from '../ides/ide.ts'
 import { isSshOnly } from '../ides/ssh/ssh-only.ts'
 import type { ExternalClusters } from '../launcher/external-clusters.ts'
@@ -30,7 +30,7 @@ export interface RunGrantDeps {
 export async function grantRun(
   deps: RunGrantDeps,
   user: string,
-  wanted: ResourceRequest & WantedVersions & { readonly ide: IdeName; readonly id?: string },
+  wanted: ResourceRequest & RequestedVersions & { readonly ide: IdeName; readonly id?: string },
   app: ChosenApp | undefined,
 ): Promise<NewGrant> {
   const { ide, options = null } = wanted

@@ -5,7 +5,7 @@ import type { ClusterOptions } from '../launcher/cluster-options.ts'
 import { withShared } from './web-apps/app-sharing.ts'
 import { type AppTables, chooseApp, chooseAppAgain } from '../ides/apps/chosen-app.ts'
 import type { FieldValues } from '../ides/apps/field-values.ts'
-import type { WantedVersions } from '../ides/environments/versions.ts'
+import type { RequestedVersions } from '../ides/environments/versions.ts'
 import { grantRun, type RunGrantDeps } from './run-grant.ts'
 import type { SessionCache } from './session-cache.ts'
 import { stoppedBy, type Stopper, stoppedWhileLost } from './lost-sentences.ts'
@@ -118,7 +118,7 @@ export class Sessions {
       fields?: FieldValues
       /** The scheme and host of the request. */
       address?: string
-    } & WantedVersions,
+    } & RequestedVersions,
     once?: Idempotency,
   ): Promise<StartedSession> {
     const replayed = await this.#once.replay(user, once)

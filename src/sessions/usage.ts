@@ -182,7 +182,7 @@ export class NoteUsage implements Task {
   async run(_signal?: AbortSignal, ids?: ReadonlySet<string>): Promise<void> {
     const sessions = this.#deps.sessionCache
       .some(ids)
-      .filter((session) => session.node === this.#deps.node && this.#isWanted(session))
+      .filter((session) => session.node === this.#deps.node && this.#needsUsage(session))
     const jobs = ids === undefined ? await this.#deps.jobs() : []
     await this.#deps.unfinished.note([
       ...sessions.flatMap((session) => this.#measured('session', session)),
@@ -190,7 +190,7 @@ export class NoteUsage implements Task {
     ])
   }
 
-  #isWanted({ state, stateAt }: Session): boolean {
+  #needsUsage({ state, stateAt }: Session): boolean {
     return !isFinal(state) || this.#now() - stateAt.getTime() < AFTER_END_MS
   }
 

@@ -44,7 +44,7 @@ export class TaskDriver {
       this.#tasks.set(task.name, {
         task,
         active: undefined,
-        wanted: undefined,
+        pending: undefined,
         timer: undefined,
         runs: 0,
         failures: 0,
@@ -63,9 +63,9 @@ export class TaskDriver {
     const running = this.#tasks.get(name)
     if (running === undefined) throw new Error(`there is no task ${name}`)
     if (this.#stopping.signal.aborted) return
-    const { wanted = new Set<string>() } = running
-    const isAll = subject === undefined || wanted === 'all' || wanted.size >= MOST_SUBJECTS
-    running.wanted = isAll ? 'all' : wanted.add(subject)
+    const { pending: pending = new Set<string>() } = running
+    const isAll = subject === undefined || pending === 'all' || pending.size >= MOST_SUBJECTS
+    running.pending = isAll ? 'all' : pending.add(subject)
     if (running.active !== undefined) return
     // Marks the task first, because it may hint itself before `#run` returns.
     running.active = Promise.resolve()
@@ -92,9 +92,9 @@ export class TaskDriver {
 
   async #run(running: Running): Promise<void> {
     const { signal } = this.#stopping
-    while (running.wanted !== undefined && !signal.aborted) {
-      const subjects = running.wanted === 'all' ? undefined : running.wanted
-      running.wanted = undefined
+    while (running.pending !== undefined && !signal.aborted) {
+      const subjects = running.pending === 'all' ? undefined : running.pending
+      running.pending = undefined
       running.runs += 1
       if (subjects === undefined) clearTimeout(running.timer)
       try {
@@ -115,7 +115,7 @@ interface Running {
   readonly task: Task
   active: Promise<void> | undefined
   /** What the hints since the beginning of the last run are about. */
-  wanted: 'all' | Set<string> | undefined
+  pending: 'all' | Set<string> | undefined
   timer: NodeJS.Timeout | undefined
   runs: number
   failures: number

@@ -17,7 +17,7 @@ import { DeadServers } from '../../src/nodes/recovery/dead-servers.ts'
 import type { GpuRequest } from '../../src/sessions/gpu-pool.ts'
 
 const HOUR = 3_600_000
-export const WANTED = { ide: 'rstudio', name: null, python: null, r: null, profile: null } as const
+export const REQUEST = { ide: 'rstudio', name: null, python: null, r: null, profile: null } as const
 export const inHours = (hours: number) => new Date(Date.now() + hours * HOUR)
 
 /** Returns the first node's view of a cluster with these nodes. Gossip never learns of a drain. */
@@ -37,7 +37,7 @@ export async function clusterOf(t: Test, ...names: string[]) {
   const gpuRooms = new Map<string, { total: number; unused: number; free: number }>()
   const room = {
     nodeLimit: undefined as number | undefined,
-    gpus: { wanted: ({ options }: GpuRequest) => options?.gpus ?? 0, rooms: () => gpuRooms },
+    gpus: { requiredGpus: ({ options }: GpuRequest) => options?.gpus ?? 0, rooms: () => gpuRooms },
   }
   const maintenance: Maintenance = new Maintenance({
     nodes,
@@ -95,7 +95,7 @@ export async function clusterOf(t: Test, ...names: string[]) {
     },
     row: (id: string) => sessionCache.get(id),
     start: async (more: object = {}, user = 'ann') =>
-      (await sessions.startSession(user, { ...WANTED, ...more })).session,
+      (await sessions.startSession(user, { ...REQUEST, ...more })).session,
     drain: async (name: string, deadline?: Date | null) => {
       await nodeStore.setDraining(
         name,

@@ -49,7 +49,7 @@ t.test(
   async (t) => {
     const { pool } = site({ a: 2 })
     const wanted = (cluster: string | null, gpus: number) =>
-      pool.wanted({ cluster, options: { gpus } })
+      pool.requiredGpus({ cluster, options: { gpus } })
     t.strictSame(
       [wanted(null, 2), wanted('Local', 1), wanted('Slurm', 1), wanted(null, 3)],
       [2, 1, 0, 0],
@@ -104,7 +104,7 @@ t.test("ended sessions, and jobs that wait for their user's limit, claim no GPUs
 t.test('a node that cannot read its GPUs has none free, but jobs may wait for them', async (t) => {
   const nodes = () => [{ name: 'a', gpus: reportOf([null], { readProblem: 'It failed.' }) }]
   const pool = new GpuPool({ nodes, open: () => ['a'], work: () => [], clusters: [null] })
-  t.strictSame([pool.wanted({ options: { gpus: 1 } }), pool.supply().free], [1, 0])
+  t.strictSame([pool.requiredGpus({ options: { gpus: 1 } }), pool.supply().free], [1, 0])
 })
 
 t.test("a user's total counts sessions and jobs", async (t) => {

@@ -13,7 +13,7 @@ import { SIGNED_IN } from './sign-in.ts'
 
 export interface PasswordDeps extends SignInDeps {
   readonly launcher: Pick<Launcher, 'authenticate' | 'answerPrompt'>
-  readonly tickets: Pick<Tickets, 'isWanted' | 'keep'>
+  readonly tickets: Pick<Tickets, 'isEnabled' | 'keep'>
   /** The name of this node. */
   readonly node: string
   readonly apiForwarder: Pick<ApiForwarder, 'toNode'>
@@ -79,7 +79,7 @@ export function passwordRoutes(api: Api, deps: PasswordDeps): void {
     },
     ({ body, query, ctx }) => {
       const remoteHost = clientOf(ctx.req).address
-      const request = deps.tickets.isWanted && { wantsTicket: true }
+      const request = deps.tickets.isEnabled && { wantsTicket: true }
       const ask = { ...body, remoteHost, converses: query.prompts === 'true', ...request }
       return respond(ctx, deps, body.user, () => launcher.authenticate(ask))
     },

@@ -186,7 +186,7 @@ export class OpenIdProvider {
     const refresh = token === undefined ? undefined : { token, endsIn }
     const answer = { claims, refresh, userInfoFailure: undefined }
     const isComplete =
-      this.#wantedClaims().every((name) => name in claims) &&
+      this.#requestedClaims().every((name) => name in claims) &&
       !lacksAddress(claims, claimRules(this.#live.config))
     if (more === undefined || isComplete) return answer
     try {
@@ -197,7 +197,7 @@ export class OpenIdProvider {
     }
   }
 
-  #wantedClaims(): readonly string[] {
+  #requestedClaims(): readonly string[] {
     const { config } = this.#live
     const names = [config.auth.openid_user_claim, ...config.auth.openid_groups_claims]
     return names.map((name) => name.split('.', 1)[0] ?? name)

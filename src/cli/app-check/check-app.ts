@@ -4,7 +4,7 @@ import { type OwnSession, OwnSessions } from '../client/own-sessions.ts'
 import type { CliContext } from '../context.ts'
 import { EXIT, ExitWith } from '../failure.ts'
 import { print } from '../print.ts'
-import { type Options, type StartOptions, wantedSession } from '../session-actions.ts'
+import { type Options, type StartOptions, toStartRequest } from '../session-actions.ts'
 import { judgePage, type Verdict } from './judge-page.ts'
 import { readOutput } from './read-output.ts'
 
@@ -17,7 +17,7 @@ export async function checkApp(
   const sessions = new OwnSessions({ client })
   const signal = context.stopSignal()
   const started = await sessions.start({
-    ...wantedSession(name, options),
+    ...toStartRequest(name, options),
     name: 'atelier app check',
   })
   const reading = readOutput(

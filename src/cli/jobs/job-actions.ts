@@ -11,7 +11,7 @@ import { askPreview, programNotes, warningNotes } from './program-notes.ts'
 import { withoutMissing } from '../options/resource-flags.ts'
 import { isInSession } from '../client/connect.ts'
 import { readSentText } from './sent-text.ts'
-import { jobBodyOf, type NewJobOptions, SUBMIT_MS, type WantedJob } from './job-body.ts'
+import { jobBodyOf, type NewJobOptions, SUBMIT_MS, type JobArguments } from './job-body.ts'
 
 export interface SubmitOptions extends NewJobOptions {
   readonly name?: string
@@ -39,7 +39,7 @@ export interface RunAgainOptions {
 /** Submits a job and prints its id or, with --follow, its output. */
 export async function submitJob(
   context: CliContext,
-  wanted: WantedJob<SubmitOptions>,
+  wanted: JobArguments<SubmitOptions>,
 ): Promise<void> {
   const { options } = wanted
   const { name, kind, kernel } = options

@@ -29,14 +29,14 @@ export interface NewJobOptions extends JobOptions, ResourceFlags {
 }
 
 /** The words and options of a command that creates a job or a schedule. */
-export interface WantedJob<More> {
+export interface JobArguments<More> {
   readonly file: string | undefined
   readonly args: readonly string[]
   readonly options: Options & More
 }
 
 /** Returns the request for a new job, or for the job of a new schedule. */
-export function jobBodyOf(context: CliContext, wanted: WantedJob<NewJobOptions>) {
+export function jobBodyOf(context: CliContext, wanted: JobArguments<NewJobOptions>) {
   const { options } = wanted
   const { command, kind } = options
   const words = wanted.file === undefined ? [] : [wanted.file, ...wanted.args]

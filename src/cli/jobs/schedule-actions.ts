@@ -16,7 +16,7 @@ import {
   type JobOptions,
   type NewJobOptions,
   SUBMIT_MS,
-  type WantedJob,
+  type JobArguments,
 } from './job-body.ts'
 import { decidingRun, successCount } from '../../jobs/schedules/last-runs.ts'
 
@@ -36,7 +36,7 @@ export interface CreateOptions extends EditOptions, NewJobOptions {
 
 export async function createSchedule(
   context: CliContext,
-  wanted: WantedJob<CreateOptions>,
+  wanted: JobArguments<CreateOptions>,
 ): Promise<void> {
   const { options } = wanted
   const request = jobBodyOf(context, wanted)

@@ -26,7 +26,7 @@ export class Tickets implements Task {
     this.#deps = deps
   }
 
-  get isWanted(): boolean {
+  get isEnabled(): boolean {
     return this.#deps.named() !== undefined
   }
 

@@ -28,7 +28,7 @@ const FRESH_MS = 60_000
 const RESCAN_MS = 3000
 
 /** The versions for a session, by id. null means the account's default. */
-export interface WantedVersions {
+export interface RequestedVersions {
   readonly python: string | null
   readonly r: string | null
 }
@@ -80,7 +80,7 @@ export class Versions {
   }
 
   /** Returns the versions for a session. Throws VERSION_UNUSABLE if one is missing or the IDE cannot run it. */
-  async choose(user: string, ide: IdeName, wanted: WantedVersions): Promise<ChosenVersions> {
+  async choose(user: string, ide: IdeName, wanted: RequestedVersions): Promise<ChosenVersions> {
     const forget = wanted.python === DEFAULT_ID
     const python = await this.#find(user, 'python', forget ? null : wanted.python)
     const r = await this.#find(user, 'r', wanted.r)

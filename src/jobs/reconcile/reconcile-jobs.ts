@@ -20,7 +20,7 @@ interface ReconcileJobsDeps {
   readonly orphans: Pick<JobOrphans, 'checkActive'>
   readonly gate: Pick<TakeBackGate, 'isOpen'>
   readonly limitsOf: (user: string) => Promise<Pick<UserLimits, 'jobs' | 'totalGpus'>>
-  readonly gpus: Pick<GpuPool, 'wanted' | 'turns' | 'heldBy'>
+  readonly gpus: Pick<GpuPool, 'requiredGpus' | 'turns' | 'heldBy'>
   readonly log: Log
   readonly again: () => void
 }
@@ -58,7 +58,7 @@ export class ReconcileJobs implements Task {
     const waiting = idle.filter(({ submittedAt }) => submittedAt === null)
     const mayStart = waiting.length > 0 && (await this.#deps.gate.isOpen())
     // The jobs of all users compete for the GPUs, so they form one queue.
-    const queueOf = (job: WorkbenchJob) => (this.#deps.gpus.wanted(job) > 0 ? null : job.user)
+    const queueOf = (job: WorkbenchJob) => (this.#deps.gpus.requiredGpus(job) > 0 ? null : job.user)
     for (const queue of new Set(mayStart ? waiting.map(queueOf) : [])) {
       const queued = waiting.filter((job) => queueOf(job) === queue)
       void this.#letStart(queued, look, turns, signal)
@@ -108,7 +108,7 @@ export class ReconcileJobs implements Task {
         const step = this.#deps.steps.next(job, look.answersFor(job) ? 'none' : 'unknown')
         if (step.do !== 'hand-over') return this.#deps.steps.act(job, step)
         if (step.prefersOther && (await this.#deps.steps.moveTo(job, { mayWait: false }))) return
-        const lacksGpus = this.#deps.gpus.wanted(job) > 0 && turns.get(job.id) !== job.node
+        const lacksGpus = this.#deps.gpus.requiredGpus(job) > 0 && turns.get(job.id) !== job.node
         if (lacksGpus && !atLimit.has(job.user)) {
           const own = held.get(job.user) ?? this.#deps.gpus.heldBy(job.user)
           held.set(job.user, own)
@@ -130,7 +130,7 @@ export class ReconcileJobs implements Task {
   async #awaitGpus(job: WorkbenchJob, held: number, moves: boolean): Promise<void> {
     const { steps, gpus, limitsOf, unfinished } = this.#deps
     const { jobs: most, totalGpus = Infinity } = await limitsOf(job.user)
-    const wanted = gpus.wanted(job)
+    const wanted = gpus.requiredGpus(job)
     if (wanted > totalGpus)
       return steps.write(job, {
         state: 'Failed',

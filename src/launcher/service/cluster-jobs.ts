@@ -4,7 +4,7 @@ import {
   type AtelierPlaces,
   HELPER_TAG,
   isFinalStatus,
-  isWantedJob,
+  matchesJobFilter,
   type Job,
   type JobQuery,
   type JobSpec,
@@ -93,7 +93,9 @@ export class ClusterJobs {
     const { jobs } = await this.#deps.plugin.request(request, RESPONSES.jobs)
     return this.#guard
       .checkAll(jobs)
-      .filter((job) => mayAccess(user, job) && mayAccess(of ?? '*', job) && isWantedJob(job, query))
+      .filter(
+        (job) => mayAccess(user, job) && mayAccess(of ?? '*', job) && matchesJobFilter(job, query),
+      )
   }
 
   async list(user: User, query: JobQuery): Promise<readonly Job[]> {
@@ -178,7 +180,7 @@ export class Submissions {
     const wanted = { tags: [tag] }
     const found = await this.#plugin.request(listRequest('*', wanted), RESPONSES.jobs)
     // Some plugins ignore the filter.
-    const present = found.jobs.find((job) => job.user === user && isWantedJob(job, wanted))
+    const present = found.jobs.find((job) => job.user === user && matchesJobFilter(job, wanted))
     if (present !== undefined) return present
     const resourceLimits = await this.#supportedLimits(spec)
     const request = submitRequest({ ...spec, resourceLimits, tags: [...spec.tags, tag] })

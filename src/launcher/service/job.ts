@@ -264,7 +264,7 @@ export interface JobFilter {
 }
 
 /** Returns whether a job matches the filter. A job without a submission time matches any time. */
-export function isWantedJob(
+export function matchesJobFilter(
   job: {
     readonly tags: readonly string[]
     readonly status: string

@@ -8,7 +8,7 @@ interface RoomFacts {
   readonly sessions: () => readonly Session[]
   /** How many sessions a node may have; undefined for unlimited. */
   readonly nodeLimit: number | undefined
-  readonly gpus: Pick<GpuPool, 'wanted' | 'rooms'>
+  readonly gpus: Pick<GpuPool, 'requiredGpus' | 'rooms'>
 }
 
 /** True if one of these nodes has room for a session, after the sessions that are already moving. */
@@ -18,11 +18,11 @@ export function hasRoomToMove(
   facts: RoomFacts,
 ): boolean {
   const { nodeLimit = Infinity, gpus } = facts
-  const wanted = gpus.wanted(session)
+  const wanted = gpus.requiredGpus(session)
   if (nodeLimit === Infinity && wanted === 0) return members.length > 0
   const others = facts.sessions().filter(({ id }) => id !== session.id)
   const moving = others.filter(willResume)
-  const movingGpus = moving.reduce((sum, each) => sum + gpus.wanted(each), 0)
+  const movingGpus = moving.reduce((sum, each) => sum + gpus.requiredGpus(each), 0)
   const hasGpus = ({ name }: Member) =>
     wanted === 0 || (gpus.rooms().get(name)?.free ?? 0) >= wanted + movingGpus
   const placesOf = ({ name }: Member) =>

@@ -10,7 +10,7 @@ import { Crumbs } from './crumbs.tsx'
 import { FileOptions } from './file-options.tsx'
 import type { FileEntry } from './file-view.ts'
 import styles from './files.module.css'
-import { pathOf, shownEntries, type Wanted } from './shown-entries.ts'
+import { pathOf, shownEntries, type SelectionKind } from './shown-entries.ts'
 import { useFolder } from './use-folder.ts'
 
 /**
@@ -23,7 +23,7 @@ export function FileBrowser({
   pickLabel = 'Use this folder',
   onPick,
 }: {
-  wanted: Wanted
+  wanted: SelectionKind
   /** The first folder; null for the one of the last chosen file. */
   start: string | null
   /** The text of the button that chooses the open folder. */
@@ -155,7 +155,7 @@ export function FileBrowser({
 }
 
 const PAGE = 10
-const TITLES: Readonly<Record<Wanted, string>> = {
+const TITLES: Readonly<Record<SelectionKind, string>> = {
   script: 'Your files',
   file: 'Your files',
   folder: 'Your folders',
@@ -171,7 +171,7 @@ function statusOf({
   entries: readonly FileEntry[]
   hidden: number
   text: string
-  wanted: Wanted
+  wanted: SelectionKind
   more: boolean
 }): string {
   const what = {

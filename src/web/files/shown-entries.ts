@@ -3,7 +3,7 @@ import type { FileEntry } from './file-view.ts'
 import { kindOfFile } from '../../jobs/requests/file-kinds.ts'
 
 /** What the user wants to choose: a file that a job can run, any file, or a folder. */
-export type Wanted = 'script' | 'file' | 'folder'
+export type SelectionKind = 'script' | 'file' | 'folder'
 
 /** The entries of a folder to show, and the number of hidden ones. */
 interface ShownEntries {
@@ -17,7 +17,7 @@ interface ShownEntries {
  */
 export function shownEntries(
   entries: readonly FileEntry[],
-  { wanted, all, text }: { wanted: Wanted; all: boolean; text: string },
+  { wanted, all, text }: { wanted: SelectionKind; all: boolean; text: string },
 ): ShownEntries {
   const usable = entries.filter(
     ({ kind, name }) =>

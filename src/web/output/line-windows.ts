@@ -29,7 +29,7 @@ export class LineWindows {
   readonly #chunks = new Map<number, LineChunk>()
   readonly #reading = new Map<number, AbortController>()
   readonly #listeners = new Set<() => void>()
-  #wanted: { readonly first: number; readonly last: number } = { first: 0, last: 0 }
+  #requested: { readonly first: number; readonly last: number } = { first: 0, last: 0 }
   #state: WindowsState = { size: null, error: null, revision: 0 }
   #retry: ReturnType<typeof setTimeout> | undefined
   #reported: OutputSize | null = null
@@ -70,7 +70,7 @@ export class LineWindows {
 
   /** Sets the visible lines, and loads the missing ones. */
   want(first: number, last: number): void {
-    this.#wanted = { first, last }
+    this.#requested = { first, last }
     this.#go()
   }
 
@@ -102,7 +102,7 @@ export class LineWindows {
 
   #go(): void {
     const { size } = this.#state
-    const { first, last } = this.#wanted
+    const { first, last } = this.#requested
     const wanted = size === null ? [0] : chunksOf(first, last, size.lines)
     for (const [index, reading] of this.#reading) {
       if (wanted.includes(index)) continue

@@ -252,7 +252,7 @@ function times({ maxSeconds, defaults }: MostResources, draft: ResourceDraft): r
 }
 
 /** The part of a request that chooses where a session or job runs. Missing fields mean the default. */
-export interface WantedResources {
+export interface RequestedResources {
   readonly cluster?: string
   readonly profile?: string
   readonly options?: ResourceOptions
@@ -280,7 +280,7 @@ export function resourceProblems(
 }
 
 /** Returns what a valid draft asks for. */
-export function wantedResources(draft: ResourceDraft, view: ResourceView): WantedResources {
+export function requestedResources(draft: ResourceDraft, view: ResourceView): RequestedResources {
   const { cluster, clusters, profile } = view
   const options = optionsOf(draft, view)
   // The default profile may name a cluster, which only an explicit choice overrides.

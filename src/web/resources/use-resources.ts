@@ -9,8 +9,8 @@ import {
   resourceProblems,
   type ResourceView,
   resourceView,
-  type WantedResources,
-  wantedResources,
+  type RequestedResources,
+  requestedResources,
 } from './resource-draft.ts'
 
 /** The choice of where a session or job runs, and with which resources. */
@@ -18,7 +18,7 @@ export interface ResourceChoice {
   readonly view: ResourceView
   /** Messages by field, before the request is sent. */
   readonly problems: Partial<Record<ResourceField, string>>
-  readonly wanted: WantedResources
+  readonly wanted: RequestedResources
   readonly change: (changes: Partial<ResourceDraft>) => void
 }
 
@@ -42,7 +42,7 @@ export function useResources(
   return {
     view,
     problems: resourceProblems(draft, view),
-    wanted: wantedResources(draft, view),
+    wanted: requestedResources(draft, view),
     change: (changes) => setDraft((before) => ({ ...fitted(before), ...changes })),
   }
 }

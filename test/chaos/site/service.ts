@@ -23,7 +23,7 @@ export class Service {
   readonly #recorder: Recorder
   #child: ChildProcess | undefined
   #timer: NodeJS.Timeout | undefined
-  #isEndWanted = false
+  #isEndRequested = false
   #hasServed = false
   /** The number of faults that keep the service down. */
   #holds = 0
@@ -56,7 +56,7 @@ export class Service {
       env: { PATH: process.env['PATH'], HOME: '/root', ...environment },
     })
     this.#child = child
-    this.#isEndWanted = this.#hasServed = false
+    this.#isEndRequested = this.#hasServed = false
     this.#recorder.log(this.name, `started as pid ${child.pid}`)
     for (const input of [child.stdout, child.stderr].flatMap((stream) => stream ?? [])) {
       createInterface({ input }).on('line', (line) => {
@@ -70,7 +70,7 @@ export class Service {
   /** Ends the process with a signal and waits for its exit. It then restarts. */
   async end(signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
     if (this.#child === undefined) return
-    this.#isEndWanted = true
+    this.#isEndRequested = true
     this.#child.kill(signal)
     await once(this.#child, 'exit')
   }
@@ -86,7 +86,7 @@ export class Service {
   #exited(how: string): void {
     this.#child = undefined
     this.#recorder.log(this.name, `exited: ${how}`)
-    if (!this.#isEndWanted) this.#recorder.add('crash', { service: this.name, how })
-    this.#timer = setTimeout(() => this.start(), this.#isEndWanted ? RESTART_MS : AFTER_CRASH_MS)
+    if (!this.#isEndRequested) this.#recorder.add('crash', { service: this.name, how })
+    this.#timer = setTimeout(() => this.start(), this.#isEndRequested ? RESTART_MS : AFTER_CRASH_MS)
   }
 }

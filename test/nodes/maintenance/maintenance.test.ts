@@ -5,7 +5,7 @@ import { stopAtShutdown } from '../../../src/nodes/maintenance/stop-at-shutdown.
 import { silent } from '../../fixtures/silent-log.ts'
 import { until } from '../../fixtures/until.ts'
 import { newJob } from '../../jobs/schedules/fixtures/schedules.ts'
-import { clusterOf, inHours, WANTED } from '../cluster-in-database.ts'
+import { clusterOf, inHours, REQUEST } from '../cluster-in-database.ts'
 
 t.test('new sessions prefer other nodes, then the latest deadline', async (t) => {
   const { start, drain, maintenance } = await clusterOf(t, 'a', 'b')
@@ -27,7 +27,9 @@ t.test('after the deadline the database refuses sessions, and lets jobs wait', a
   const { drain, store, jobs, nodes } = await clusterOf(t, 'a')
   await drain('a', inHours(0))
   t.ok(nodes.get('a')?.draining, 'which is all that nodes without deadlines read')
-  await t.rejects(store.insert({ ...WANTED, id: 's', user: 'ann', node: 'a' }), { code: 'NO_NODE' })
+  await t.rejects(store.insert({ ...REQUEST, id: 's', user: 'ann', node: 'a' }), {
+    code: 'NO_NODE',
+  })
   t.match(await jobs.insert(newJob({ node: 'a' })), { state: 'Pending' })
 })
 

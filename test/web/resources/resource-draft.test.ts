@@ -8,7 +8,7 @@ import {
   resourceProblems,
   resourcesLike,
   resourceView,
-  wantedResources,
+  requestedResources,
 } from '../../../src/web/resources/resource-draft.ts'
 import { clusterChoice } from '../../fixtures/sessions/cluster-choice.ts'
 
@@ -47,7 +47,7 @@ function form(
   return {
     labels: view.fields.map(({ label }) => label),
     problems: resourceProblems(draft, view),
-    wanted: wantedResources(draft, view),
+    wanted: requestedResources(draft, view),
     view,
   }
 }
@@ -142,7 +142,7 @@ t.test('offers the images that have the IDE, by their titles', async (t) => {
   const draft = { ...NO_CHOICE, image: 'py' }
   const shown = (ide: string | null) => {
     const view = resourceView(draft, clusters, [], ide)
-    return [view.fields[0]?.choices?.map(({ label }) => label), wantedResources(draft, view)]
+    return [view.fields[0]?.choices?.map(({ label }) => label), requestedResources(draft, view)]
   }
   t.strictSame(shown('rstudio'), [['Default (R)', 'R', 'all'], {}])
   t.strictSame(shown(null), [
@@ -163,7 +163,7 @@ t.test(
       viewOf(true).fields.map(({ field }) => field),
       ['gpus'],
     )
-    t.strictSame(wantedResources(draft, viewOf(true)), { options: { gpus: 2 } })
+    t.strictSame(requestedResources(draft, viewOf(true)), { options: { gpus: 2 } })
     t.strictSame(viewOf(false).fields, [])
   },
 )

@@ -3,7 +3,12 @@ import type { Writable } from 'node:stream'
 import { systemCode } from '../../../errors.ts'
 import type { Log } from '../../../log.ts'
 import { FrameDecoder, MAX_MESSAGE_BYTES, ProtocolError } from '../../service/frames.ts'
-import { isFinalStatus, isWantedJob, JOB_OPERATIONS, type JobOperation } from '../../service/job.ts'
+import {
+  isFinalStatus,
+  matchesJobFilter,
+  JOB_OPERATIONS,
+  type JobOperation,
+} from '../../service/job.ts'
 import { invalidRequest, PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import {
   type Request,
@@ -171,7 +176,9 @@ class PluginServer {
       }
       case REQUEST.get: {
         const found = jobs.requested(request)
-        const wanted = found.filter((job) => request.jobId !== '*' || isWantedJob(job, request))
+        const wanted = found.filter(
+          (job) => request.jobId !== '*' || matchesJobFilter(job, request),
+        )
         return answer(jobsAnswer(wanted, pluginName, request.fields))
       }
       case REQUEST.status:

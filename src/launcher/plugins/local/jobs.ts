@@ -60,7 +60,7 @@ export class LocalJobs {
     const root = join(options.scratchPath, 'run')
     this.#private = new PrivateDirectories({ root })
     const { tracking, log } = options
-    this.#orphans = new Orphans({ root, tracking, wanted: () => this.#wanted(), log })
+    this.#orphans = new Orphans({ root, tracking, liveJobIds: () => this.#liveJobIds(), log })
     this.#lock = new ScratchLock({ directory: options.scratchPath })
     this.#submission = new JobSubmission({
       ...options,
@@ -79,7 +79,7 @@ export class LocalJobs {
     await this.#lock.take()
     this.#private.prepare()
     const stored = this.#storedIds()
-    await this.#deps.gpus?.start(() => this.#wanted())
+    await this.#deps.gpus?.start(() => this.#liveJobIds())
     const loaded = stored.flatMap((id) => this.#load(id) ?? [])
     loaded.sort((a, b) => a.record.submissionTime.localeCompare(b.record.submissionTime))
     for (const { directory, record } of loaded) this.#add(directory, record)
@@ -259,7 +259,7 @@ export class LocalJobs {
     return new Set([...running.map(({ record }) => record.id), ...this.#unreadable])
   }
 
-  #wanted(): ReadonlySet<string> | undefined {
+  #liveJobIds(): ReadonlySet<string> | undefined {
     return this.#knowsAll ? this.#alive() : undefined
   }
 }

@@ -7,7 +7,7 @@ interface OrphansDeps {
   readonly root: string
   readonly tracking: TrackingCgroups
   /** Returns the ids of all jobs that may have processes; undefined if that is unknown or no longer our responsibility. */
-  readonly wanted: () => ReadonlySet<string> | undefined
+  readonly liveJobIds: () => ReadonlySet<string> | undefined
   readonly log: Log
 }
 
@@ -50,7 +50,7 @@ export class Orphans {
   }
 
   readonly #find = (): Process[] => {
-    const wanted = this.#deps.wanted()
+    const wanted = this.#deps.liveJobIds()
     if (wanted === undefined) return []
     const confined = new Set(this.#strays().flatMap((folder) => this.#deps.tracking.pids(folder)))
     return listProcesses().filter(
@@ -59,7 +59,7 @@ export class Orphans {
   }
 
   #strays(): readonly string[] {
-    const wanted = this.#deps.wanted()
+    const wanted = this.#deps.liveJobIds()
     return wanted === undefined ? [] : this.#deps.tracking.strays(wanted)
   }
 }

@@ -2,7 +2,7 @@ import type { ScheduleJson } from '../../../api/jobs/schedule-json.ts'
 import type { JobKind, Notify } from '../../../jobs/workbench-job.ts'
 import { kindOfFile } from '../../../jobs/requests/file-kinds.ts'
 import { fullPath, pathProblem } from '../../files/home-paths.ts'
-import { RESOURCE_FIELDS, type WantedResources } from '../../resources/resource-draft.ts'
+import { RESOURCE_FIELDS, type RequestedResources } from '../../resources/resource-draft.ts'
 import { argumentsText, parseArguments } from './arguments.ts'
 import type { WebhookFormat } from '../../../deliveries/webhooks/chat-message.ts'
 import { notifyField } from '../../../jobs/requests/job-request.ts'
@@ -37,7 +37,7 @@ export interface JobDraft {
 /** The request of an existing job or schedule, to fill the form with. */
 export type KnownRequest = ScheduleJson['request']
 
-export interface JobBody extends WantedResources {
+export interface JobBody extends RequestedResources {
   readonly script?: string
   readonly kind?: JobKind
   readonly kernel?: string
@@ -157,7 +157,7 @@ export function bodyOf(
   chosen: {
     readonly python: string | null
     readonly r: string | null
-    readonly resources: WantedResources
+    readonly resources: RequestedResources
   },
 ): JobBody {
   const { what, script, kind, command, args, environment } = draft

@@ -4,7 +4,7 @@ import { useId, useRef, useState, type ReactNode } from 'react'
 import { useHome } from '../../api/queries.ts'
 import { FileBrowser } from '../../files/file-browser.tsx'
 import { fullPath } from '../../files/home-paths.ts'
-import type { Wanted } from '../../files/shown-entries.ts'
+import type { SelectionKind } from '../../files/shown-entries.ts'
 import styles from './new-job.module.css'
 
 /** A field for the path of a file or folder; the user can type it or browse. */
@@ -19,7 +19,7 @@ export function PathField({
   error,
   openedFirst = false,
 }: {
-  wanted: Wanted
+  wanted: SelectionKind
   label: string
   description?: string
   placeholder: string
