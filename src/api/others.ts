@@ -73,7 +73,7 @@ export async function reachedUsers(asking: Asking): Promise<readonly string[] | 
  * Returns the users that a request asks about: the caller by default, else `whose`. `*` means the caller and all users
  * whom the caller reaches. Throws like `requireReach`.
  */
-export async function askedUsers(asking: Asking, whose: string = asking.user): Promise<Owners> {
+export async function requestedUsers(asking: Asking, whose: string = asking.user): Promise<Owners> {
   if (whose === asking.user) return { user: whose }
   const reach = await requireReach(asking, whose === '*' ? undefined : whose)
   asking.usesPower?.(undefined)

@@ -31,7 +31,7 @@ export class JoinError extends Error {
  * Throws a JoinError if this node does not match the cluster of the database: its key or protocol
  * differs, or its clock differs by more than 30 s.
  */
-export function checkCluster(own: OwnFacts, cluster: ClusterRow, asked: AskedClock): void {
+export function checkCluster(own: OwnFacts, cluster: ClusterRow, asked: ClockReadTimes): void {
   if (own.keyFingerprint !== cluster.keyFingerprint) {
     throw new JoinError(
       `The cluster key of this node (${own.keyFingerprint}) differs from the key of the cluster in this database (${cluster.keyFingerprint}). Copy the key file of another node to ${own.keyFile} and restrict access to it: ${own.closeKeyFile}. If the cluster's key is lost, stop all nodes and run "${ownCommand('cluster reset --yes')}".`,
@@ -57,7 +57,7 @@ export function clockSentence(ahead: number): string {
 }
 
 /** The times of this clock, in ms, before and after another clock was read. */
-export interface AskedClock {
+export interface ClockReadTimes {
   readonly askedAt: number
   readonly answeredAt: number
 }
@@ -66,7 +66,7 @@ export interface AskedClock {
  * Returns by how many ms this clock is at least ahead of another clock that returned `other`;
  * negative if it is behind.
  */
-export function clockAhead(other: Date, { askedAt, answeredAt }: AskedClock): number {
+export function clockAhead(other: Date, { askedAt, answeredAt }: ClockReadTimes): number {
   const there = other.getTime()
   return there < askedAt ? askedAt - there : Math.min(0, answeredAt - there)
 }

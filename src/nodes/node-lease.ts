@@ -7,7 +7,13 @@ import type { Task } from '../system/task.ts'
 import type { SessionCache } from '../sessions/session-cache.ts'
 import type { SessionStore } from '../sessions/session-store.ts'
 import { isFinal } from '../sessions/session.ts'
-import { type AskedClock, clockAhead, clockSentence, JoinError, nameTaken } from './node-checks.ts'
+import {
+  type ClockReadTimes,
+  clockAhead,
+  clockSentence,
+  JoinError,
+  nameTaken,
+} from './node-checks.ts'
 import {
   EARLIER_BOOT_SILENCE_MS,
   type NewNode,
@@ -178,7 +184,7 @@ export class NodeLease {
   }
 
   /** Logs when the clock becomes wrong, and when it is right again. */
-  #checkClock({ now }: NodeRow, asked: AskedClock): void {
+  #checkClock({ now }: NodeRow, asked: ClockReadTimes): void {
     const ahead = clockAhead(now, asked)
     const isWrong = Math.abs(ahead) > NOTABLE_CLOCK_DIFFERENCE_MS
     this.#clockAheadMs = ahead

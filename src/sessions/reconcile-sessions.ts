@@ -78,7 +78,7 @@ export class ReconcileSessions implements Task {
   readonly #waiting: string
   readonly #busy = new Set<string>()
   /** When the IDE was first probed in its current state, or asked to stop, in running time. */
-  readonly #askedSince = new Map<string, number>()
+  readonly #waitingSince = new Map<string, number>()
   readonly #saves = new Map<string, Save | undefined>()
   readonly #orphans: SessionOrphans
 
@@ -98,7 +98,7 @@ export class ReconcileSessions implements Task {
     // Read the rows first, so that the list of jobs cannot miss the job of a session.
     const sessions = this.#deps.sessionCache.some(ids).filter((each) => this.#deps.isOwn(each))
     const probeKeys = new Set(sessions.map(probeKey))
-    for (const known of [this.#askedSince, this.#saves]) {
+    for (const known of [this.#waitingSince, this.#saves]) {
       for (const key of known.keys())
         if (isAbout(key, ids) && !probeKeys.has(key)) known.delete(key)
     }
@@ -109,7 +109,7 @@ export class ReconcileSessions implements Task {
     const jobOf = jobFinder(jobs)
     for (const session of sessions) {
       if (this.#busy.has(session.id)) continue
-      const since = this.#askedSince.get(probeKey(session))
+      const since = this.#waitingSince.get(probeKey(session))
       const job = jobOf(session)
       const now = runningTime()
       const step =
@@ -162,9 +162,9 @@ export class ReconcileSessions implements Task {
     } else if (step.do === 'kill') {
       await this.#deps.jobs.end(step.job, 'kill', session)
     } else if (step.do === 'stop') {
-      if (this.#askedSince.has(probeKey(session))) return
+      if (this.#waitingSince.has(probeKey(session))) return
       await this.#deps.jobs.end(step.job, 'stop', session)
-      this.#askedSince.set(probeKey(session), runningTime())
+      this.#waitingSince.set(probeKey(session), runningTime())
     } else if (step.do === 'recover') {
       await this.#write(session, afterServerFailure(session, new Date(step.job.lastUpdateTime)))
     } else if (step.do === 'set') {
@@ -197,7 +197,7 @@ export class ReconcileSessions implements Task {
     const bytes = await this.#deps.jobs.savedBytes(session, signal)
     const now = runningTime()
     // Another node, or this one before its restart, has asked for the stop. A second request would kill a job on another host.
-    if (bytes !== undefined && !this.#askedSince.has(key)) this.#askedSince.set(key, now)
+    if (bytes !== undefined && !this.#waitingSince.has(key)) this.#waitingSince.set(key, now)
     const save = withReport(this.#saves.get(key), bytes ?? 0, now)
     this.#saves.set(key, save)
     if (save === undefined || !isSaving(save, now)) return false
@@ -210,8 +210,8 @@ export class ReconcileSessions implements Task {
   // Probes repeatedly within one step, so that the state changes at most 0.1 s after the IDE is
   // ready.
   async #awaitReady(session: Session, job: Job, signal: AbortSignal): Promise<void> {
-    const since = this.#askedSince.get(probeKey(session)) ?? runningTime()
-    this.#askedSince.set(probeKey(session), since)
+    const since = this.#waitingSince.get(probeKey(session)) ?? runningTime()
+    this.#waitingSince.set(probeKey(session), since)
     const deadline = Date.now() + this.period
     let location: Location | undefined
     while (
@@ -247,7 +247,7 @@ export class ReconcileSessions implements Task {
     if (changed === undefined) return
     this.#deps.sessionCache.apply([changed])
     if (changed.state === session.state) return
-    this.#askedSince.delete(probeKey(session))
+    this.#waitingSince.delete(probeKey(session))
     const { id, ide, state, reason } = changed
     const after_ms = changed.stateAt.getTime() - session.stateAt.getTime()
     this.#deps.log.info(

@@ -9,7 +9,7 @@ const HOUR = 3_600_000
 /** A table of sign-outs in memory that can simulate an outage. */
 class Table implements SignOutStore {
   readonly rows = new Map<string, SignOut>()
-  readonly asked: string[] = []
+  readonly queries: string[] = []
   away = false
 
   async insert(signOut: SignOut): Promise<void> {
@@ -28,7 +28,7 @@ class Table implements SignOutStore {
   }
 
   #ask(what: string): void {
-    this.asked.push(what)
+    this.queries.push(what)
     if (this.away) throw new AtelierError('DATABASE_UNAVAILABLE')
   }
 }
@@ -68,7 +68,7 @@ t.test('a sign-out applies immediately on its node, and on other nodes after a h
   t.ok(two.has(signIn))
   two.changed('a')
   await settled()
-  t.strictSame(world.table.asked, ['insert ann', 'find', 'find', 'find'])
+  t.strictSame(world.table.queries, ['insert ann', 'find', 'find', 'find'])
   t.strictSame(world.told, ['one a', 'two a'], 'each node reports the sign-out once')
   t.match(world.table.rows.get('a'), { user: 'ann', before: null, expiresAt: signIn.end })
 })
@@ -106,7 +106,7 @@ t.test(
     await t.rejects(one.signOut(signIn), { code: 'DATABASE_UNAVAILABLE' })
     t.ok(one.has(signIn))
     await settled()
-    t.ok(table.asked.length > 1, 'the node retries')
+    t.ok(table.queries.length > 1, 'the node retries')
     t.equal(table.rows.size, 0)
     table.away = false
     await until(() => table.rows.has('a'))
@@ -120,7 +120,7 @@ t.test('reads all sign-outs after a lost connection, otherwise only recent ones'
   await settled()
   two.refresh()
   await settled()
-  t.strictSame(table.asked, ['list all', 'list 600'])
+  t.strictSame(table.queries, ['list all', 'list 600'])
   await world.one.signOut(world.signIn('a'))
   await two.readAll()
   t.ok(two.has(world.signIn('a')))
@@ -171,5 +171,5 @@ t.test('repeats a failed read of all sign-outs, until the node stops', async (t)
   await one.stop()
   table.away = false
   await until(() => two.has(world.signIn('a')))
-  t.strictSame([...new Set(table.asked)], ['insert ann', 'list all'])
+  t.strictSame([...new Set(table.queries)], ['insert ann', 'list all'])
 })

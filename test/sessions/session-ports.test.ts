@@ -14,11 +14,11 @@ const served = (port: number, listener = 'a'): JobPort => ({
 
 /** A fake host. Its port scans end when the test calls `answer`. */
 class Host {
-  readonly asked: string[] = []
+  readonly requested: string[] = []
   readonly #answers: ((ports: readonly JobPort[]) => void)[] = []
 
   ports(jobId: string): Promise<readonly JobPort[]> {
-    this.asked.push(jobId)
+    this.requested.push(jobId)
     return new Promise((resolve) => this.#answers.push(resolve))
   }
 
@@ -32,13 +32,13 @@ t.test('concurrent calls share a port scan that begins after the calls', async (
   const ports = new SessionPorts({ launcher: host })
   const first = ports.list(one)
   const others = [ports.list(one), ports.list(one), ports.stillServes(one, served(80, 'b'))]
-  t.equal(host.asked.length, 1)
+  t.equal(host.requested.length, 1)
   host.answer(served(80, 'a'))
   t.same(await first, [served(80, 'a')])
-  await until(() => host.asked.length === 2)
+  await until(() => host.requested.length === 2)
   host.answer(served(80, 'b'))
   t.same(await Promise.all(others), [[served(80, 'b')], [served(80, 'b')], true])
-  t.equal(host.asked.length, 2)
+  t.equal(host.requested.length, 2)
 })
 
 t.test(
@@ -50,15 +50,15 @@ t.test(
     host.answer(served(80))
     await finding
     t.same(await ports.find(one, 80), [served(80)])
-    t.equal(host.asked.length, 1)
+    t.equal(host.requested.length, 1)
     const again = ports.find({ ...one, jobId: 'job-2' }, 80)
-    await until(() => host.asked.length === 2)
+    await until(() => host.requested.length === 2)
     host.answer()
     await t.rejects(again, { code: 'PORT_NOT_SERVED' })
-    t.same(host.asked, ['job-1', 'job-2'])
+    t.same(host.requested, ['job-1', 'job-2'])
     ports.forget(one.id)
     const anew = ports.find(one, 80)
-    t.equal(host.asked.length, 3)
+    t.equal(host.requested.length, 3)
     host.answer(served(80))
     await anew
   },
@@ -71,8 +71,8 @@ t.test('the next scan finds an app that started just after a scan', async (t) =>
   host.answer()
   await t.rejects(early, { code: 'PORT_NOT_SERVED' })
   const waiting = [ports.find(one, 80), ports.find(one, 80), ports.find(one, 80)]
-  t.equal(host.asked.length, 1, 'the next scan does not start immediately')
-  await until(() => host.asked.length === 2)
+  t.equal(host.requested.length, 1, 'the next scan does not start immediately')
+  await until(() => host.requested.length === 2)
   let done = false
   const found = Promise.all(waiting).finally(() => (done = true))
   await until(() => {
@@ -80,7 +80,7 @@ t.test('the next scan finds an app that started just after a scan', async (t) =>
     return done
   })
   t.same(await found, [[served(80)], [served(80)], [served(80)]])
-  t.ok(host.asked.length <= 3, 'waiting calls share a scan')
+  t.ok(host.requested.length <= 3, 'waiting calls share a scan')
 })
 
 t.test('a port counts as changed if another socket listens on it', async (t) => {
@@ -104,7 +104,7 @@ t.test('returns no ports for a session that is not running, without a scan', asy
   for (const changes of [{ jobId: null }, { state: 'Starting' }, { state: 'Stopped' }] as const) {
     t.same(await ports.list({ ...one, ...changes }), [])
   }
-  t.equal(host.asked.length, 0)
+  t.equal(host.requested.length, 0)
 })
 
 t.test('the next call repeats a failed scan', async (t) => {

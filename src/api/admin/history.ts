@@ -12,7 +12,7 @@ import type { Api } from '../api.ts'
 import { queryInteger, queryList, queryUser, readCursor, writeCursor } from '../request-fields.ts'
 import { HISTORY_CSV_HEAD, historyCsv } from './history-csv.ts'
 import { historyAnswer, historyJson, useAnswer, useJson } from './history-json.ts'
-import { askedUsers, type Asking, isByRole } from '../others.ts'
+import { requestedUsers, type Asking, isByRole } from '../others.ts'
 import { withoutOutput } from '../../jobs/job-sentences.ts'
 
 export interface HistoryDeps {
@@ -75,7 +75,7 @@ const getUse = {
 export function historyRoutes(api: Api, { history }: HistoryDeps): void {
   api.add('read', listHistory, async (request) => {
     const { user: wanted, state, from, to, limit, cursor, format, kind, ide } = request.query
-    const owners = await askedUsers(request, wanted)
+    const owners = await requestedUsers(request, wanted)
     const query = { ...owners, kind, ide, states: state, endedFrom: from, endedBefore: to }
     if (format === 'csv') {
       const headers = { 'Content-Disposition': 'attachment; filename="atelier-history.csv"' }
@@ -95,7 +95,7 @@ export function historyRoutes(api: Api, { history }: HistoryDeps): void {
   })
 
   api.add('read', getUse, async (request) => {
-    const { user = request.user } = await askedUsers(request, request.query.user)
+    const { user = request.user } = await requestedUsers(request, request.query.user)
     const now = new Date()
     const from = new Date(Date.UTC(now.getUTCFullYear(), now.getUTCMonth(), 1))
     return { status: 200, body: useJson(await history.use(user, from), from, now) }

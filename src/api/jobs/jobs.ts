@@ -17,7 +17,7 @@ import {
 import { checkChoice, type ClusterChoiceDeps } from '../sessions/cluster-choices.ts'
 import { jobBody, stopBody } from './job-bodies.ts'
 import { jobAnswer, type JobExtras, jobJson } from './job-json.ts'
-import { askedUsers, type Asking, isByRole } from '../others.ts'
+import { requestedUsers, type Asking, isByRole } from '../others.ts'
 import { stopJobFor } from '../stops.ts'
 import { jobFor } from './others-jobs.ts'
 import { withoutOutput } from '../../jobs/job-sentences.ts'
@@ -177,7 +177,7 @@ export function jobRoutes(api: Api, deps: JobDeps): void {
     const after = cursor === undefined ? undefined : readCursor(cursor, SORT)
     const found = await jobs.listJobs({
       ...query,
-      ...(await askedUsers(request, user)),
+      ...(await requestedUsers(request, user)),
       states,
       failed: failed && failed === 'true',
       text,

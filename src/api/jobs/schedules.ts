@@ -6,7 +6,7 @@ import type { Api } from '../api.ts'
 import { fingerprintOf, idempotencyKey, queryUser } from '../request-fields.ts'
 import { jobAnswer, jobJson, type JobExtras } from './job-json.ts'
 import { checkChoice, type ClusterChoiceDeps } from '../sessions/cluster-choices.ts'
-import { amongAll, askedUsers, isByRole, ofUsers } from '../others.ts'
+import { amongAll, requestedUsers, isByRole, ofUsers } from '../others.ts'
 import { changeScheduleBody, createScheduleBody } from './schedule-bodies.ts'
 import { scheduleAnswer, scheduleJson } from './schedule-json.ts'
 import type { SignedIn } from '../sign-in/signed-in.ts'
@@ -124,7 +124,7 @@ export function scheduleRoutes(api: Api, deps: ScheduleDeps & AuditedDeps): void
 
   api.add('read', listSchedules, async (request) => {
     const { user } = request
-    const owners = await askedUsers(request, request.query.user)
+    const owners = await requestedUsers(request, request.query.user)
     const items = ofUsers(await schedules.listSchedules(owners.user), owners.users)
     const { most, shortest } = await schedules.scheduleLimits(user)
     return {

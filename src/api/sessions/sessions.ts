@@ -18,7 +18,7 @@ import {
 import { checkChoice, type ClusterChoiceDeps } from './cluster-choices.ts'
 import {
   amongAll,
-  askedUsers,
+  requestedUsers,
   type Asking,
   isByRole,
   ofUsers,
@@ -177,7 +177,7 @@ export function sessionRoutes(api: Api, deps: SessionDeps): void {
 
   api.add('read', listSessions, async (request) => {
     const { query } = request
-    const { user, users } = await askedUsers(request, query.user)
+    const { user, users } = await requestedUsers(request, query.user)
     const found =
       user === undefined ? ofUsers(sessions.allSessions(), users) : sessions.listSessions(user)
     const elsewhere = found.filter(({ cluster, state }) => cluster !== null && !isFinal(state))

@@ -51,7 +51,7 @@ interface JobStepsDeps {
  */
 export class JobSteps {
   readonly #deps: JobStepsDeps
-  readonly #stopAsked = new Map<string, number>()
+  readonly #stopRequestedAt = new Map<string, number>()
 
   constructor(deps: JobStepsDeps) {
     this.#deps = deps
@@ -59,7 +59,7 @@ export class JobSteps {
 
   /** Returns the next step for a job, given the Launcher's answer. */
   next(job: WorkbenchJob, seen: SeenJob): JobStep {
-    const asked = this.#stopAsked.get(job.id)
+    const asked = this.#stopRequestedAt.get(job.id)
     const stoppingFor = asked === undefined ? undefined : runningTime() - asked
     const facts = this.#deps.facts()
     // A job on an external cluster does not use this server, so draining it changes nothing.
@@ -85,7 +85,7 @@ export class JobSteps {
     else if (step.do === 'move') await this.#move(job, step.waitsFor)
     else if (step.do === 'stop' || step.do === 'kill') {
       await this.#deps.runs.end(step.job, step.do)
-      if (!this.#stopAsked.has(job.id)) this.#stopAsked.set(job.id, runningTime())
+      if (!this.#stopRequestedAt.has(job.id)) this.#stopRequestedAt.set(job.id, runningTime())
     }
   }
 
@@ -97,7 +97,7 @@ export class JobSteps {
     const { id, state, reason, jobId } = changed
     if (jobId !== null && job.jobId === null) this.#deps.watch.emit('started', changed, jobId)
     if (isFinalJob(state)) {
-      this.#stopAsked.delete(id)
+      this.#stopRequestedAt.delete(id)
       this.#deps.watch.emit('ended', changed)
     }
     if (state !== job.state)

@@ -15,7 +15,7 @@ export class Conversation {
   /** All messages from the plugin, in order. */
   readonly said: Message[] = []
   /** All requests by id. */
-  readonly asked = new Map<number, Question>()
+  readonly requests = new Map<number, Question>()
   /** How the plugin reads `outputType`. The checks use numbers. */
   outputForm: OutputForm = 'numbers'
   readonly #plugin: RunningPlugin
@@ -58,7 +58,7 @@ export class Conversation {
   /** Encodes a request without sending it. */
   prepare(question: Question): { readonly requestId: number; readonly frame: Buffer } {
     const requestId = this.#nextId++
-    this.asked.set(requestId, question)
+    this.requests.set(requestId, question)
     return { requestId, frame: this.#encode(requestId, question) }
   }
 

@@ -15,7 +15,7 @@ export function expectOrder(conversation: Conversation): void {
   for (const { messageType, requestId, responseId, sequences } of conversation.said) {
     const ids = sequences?.map((each) => each.requestId) ?? []
     for (const id of ids.length > 0 ? ids : [requestId]) {
-      const isKnown = id === 0 || conversation.asked.has(id)
+      const isKnown = id === 0 || conversation.requests.has(id)
       expect(isKnown, `The plugin responded to request ${id}, which does not exist.`)
     }
     if (UNCOUNTED.includes(messageType)) continue
@@ -23,7 +23,7 @@ export function expectOrder(conversation: Conversation): void {
     expect(!numbers.has(responseId), `Two responses have the \`responseId\` ${responseId}.`)
     numbers.add(responseId)
   }
-  for (const [requestId, { messageType }] of conversation.asked) {
+  for (const [requestId, { messageType }] of conversation.requests) {
     const count = conversation.answers(requestId).length
     const isOnce = STREAMS.includes(messageType) || count <= 1
     expect(isOnce, `A request of type ${messageType} got ${count} responses instead of one.`)

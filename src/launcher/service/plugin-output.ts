@@ -26,7 +26,7 @@ interface PluginOutputDeps {
  */
 export class PluginOutput {
   readonly #deps: PluginOutputDeps
-  #askedAt = -Infinity
+  #requestedAt = -Infinity
   #crashes = 0
   #pausedUntil = -Infinity
 
@@ -75,13 +75,13 @@ export class PluginOutput {
         'the plugin crashes at requests for output',
       )
     }
-    this.#askedAt = runningTime()
+    this.#requestedAt = runningTime()
     return connection.stream(outputRequest(job, { ...wanted, form }), RESPONSES.output)
   }
 
   #noteExit(): void {
-    this.#crashes = runningTime() - this.#askedAt < CRASHES.within ? this.#crashes + 1 : 0
-    this.#askedAt = -Infinity
+    this.#crashes = runningTime() - this.#requestedAt < CRASHES.within ? this.#crashes + 1 : 0
+    this.#requestedAt = -Infinity
     if (this.#crashes < CRASHES.times) return
     this.#pausedUntil = runningTime() + CRASHES.pause
     const text = 'The plugin crashes when it is asked for output; jobs continue without output'

@@ -4,7 +4,7 @@ import type { LauncherClient } from '../../launcher/service/client.ts'
 import type { Semaphore } from '../../launcher/service/semaphore.ts'
 import type { Log } from '../../log.ts'
 import type { Database } from '../../database/connect.ts'
-import type { AskedPeers } from './peers/asked-peers.ts'
+import type { DoctorPeers } from './peers/asked-peers.ts'
 import type { Browser } from './sessions/browser.ts'
 
 export interface DoctorOptions {
@@ -50,7 +50,7 @@ export interface DoctorContext extends DoctorOptions {
   readonly database: () => Promise<Database>
   readonly clusterKey: () => Promise<ClusterKey>
   /** Returns the other nodes of the cluster, or throws a CheckSkipped if there is no cluster. */
-  readonly peers: () => Promise<AskedPeers>
+  readonly peers: () => Promise<DoctorPeers>
   readonly launcher: LauncherClient
   /** Returns a browser that is signed in at this server's own node. */
   readonly browser: () => Promise<Browser>

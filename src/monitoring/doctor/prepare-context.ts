@@ -10,7 +10,7 @@ import { findInstance } from '../../supervisor/instance-file.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import type { DoctorContext, DoctorOptions, Life } from './doctor-context.ts'
 import { CheckSkipped, once } from './check-skipped.ts'
-import { AskedPeers } from './peers/asked-peers.ts'
+import { DoctorPeers } from './peers/asked-peers.ts'
 import { signedIn } from './sessions/signed-in.ts'
 
 const ANSWER_MS = 5000
@@ -26,7 +26,7 @@ export function prepareContext({
   const address = instance?.address ?? addressOf(config.server.host, config.server.port)
   const launcher = new LauncherClient({ socket: launcherSocket, keyFile: launcherKey })
   let opened: Promise<Database> | undefined
-  let asked: AskedPeers | undefined
+  let asked: DoctorPeers | undefined
   const connect = once(async () => {
     const source = config.database.url ?? instance?.databaseUrl
     if (source === undefined) {
@@ -58,7 +58,7 @@ export function prepareContext({
       }),
     ),
     clusterKey: once(async () => keyIn(clusterKey, config)),
-    peers: once(async () => (asked = await AskedPeers.of(context))),
+    peers: once(async () => (asked = await DoctorPeers.of(context))),
     async close() {
       await launcher.close()
       await asked?.close()

@@ -1,4 +1,4 @@
-import type { AskedPeer, PeerClient } from './peer-client.ts'
+import type { PeerAddress, PeerClient } from './peer-client.ts'
 
 /** Load balancers mark a node as failed if it does not respond within 10 s. */
 const LIMIT_MS = 5000
@@ -16,7 +16,7 @@ const NAMED = /\bassets\/(\w[\w.-]{0,99}\.(?:js|css))\b/g
  * request between nodes, and pages of the old version still load when no node has that version.
  */
 export class PeerAssets {
-  readonly #others: () => readonly AskedPeer[]
+  readonly #others: () => readonly PeerAddress[]
   readonly #client: Pick<PeerClient, 'bytes'>
   readonly #kept = new Map<string, Buffer>()
   #keptBytes = 0
@@ -24,7 +24,7 @@ export class PeerAssets {
 
   constructor(deps: {
     /** Returns the other nodes to ask. */
-    others: () => readonly AskedPeer[]
+    others: () => readonly PeerAddress[]
     client: Pick<PeerClient, 'bytes'>
   }) {
     this.#others = deps.others

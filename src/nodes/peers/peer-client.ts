@@ -22,7 +22,7 @@ const NO_CLIENT = { address: '', scheme: 'http' } as const
 const addresses = z.array(z.string().max(64)).max(64)
 
 /** Another node that can be sent requests. */
-export interface AskedPeer {
+export interface PeerAddress {
   readonly name: string
   readonly url: string
 }
@@ -53,19 +53,19 @@ export class PeerClient {
     })
   }
 
-  async get(peer: AskedPeer, path: string, signal: AbortSignal): Promise<unknown> {
+  async get(peer: PeerAddress, path: string, signal: AbortSignal): Promise<unknown> {
     const body = await this.#ask(peer, path, signal)
     return body.json()
   }
 
   /** Returns the response body unchanged. */
-  async bytes(peer: AskedPeer, path: string, signal: AbortSignal): Promise<Buffer> {
+  async bytes(peer: PeerAddress, path: string, signal: AbortSignal): Promise<Buffer> {
     const body = await this.#ask(peer, path, signal)
     return Buffer.from(await body.arrayBuffer())
   }
 
   /** Yields the JSON lines of a streamed response until it ends or `signal` is aborted. */
-  async *lines(peer: AskedPeer, path: string, signal: AbortSignal): AsyncGenerator<unknown> {
+  async *lines(peer: PeerAddress, path: string, signal: AbortSignal): AsyncGenerator<unknown> {
     yield* fromLines(await this.#ask(peer, path, signal))
   }
 
@@ -73,7 +73,7 @@ export class PeerClient {
     await this.#agent.destroy()
   }
 
-  async #ask({ name, url }: AskedPeer, path: string, signal: AbortSignal) {
+  async #ask({ name, url }: PeerAddress, path: string, signal: AbortSignal) {
     const hop = this.#hops.seal(
       { method: 'GET', url: path },
       { session: '-', to: name, client: NO_CLIENT },
@@ -95,7 +95,7 @@ export class PeerClient {
  * its own database connection. Always true for this node itself.
  */
 export async function isPeerReady(
-  peer: AskedPeer,
+  peer: PeerAddress,
   own: string,
   client: Pick<PeerClient, 'get'>,
 ): Promise<boolean> {

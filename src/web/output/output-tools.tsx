@@ -3,7 +3,7 @@ import { IconArrowBarToDown, IconDownload, IconTextWrap } from '@tabler/icons-re
 import { useState, type ReactNode } from 'react'
 import { Hint } from '../shell/texts.ts'
 import type { OutputSize } from './output-line.ts'
-import { askedLine, sizeWords } from './output-words.ts'
+import { parseLineNumber, sizeWords } from './output-words.ts'
 import styles from './output.module.css'
 import { pathOf } from './use-job-output.ts'
 
@@ -32,7 +32,7 @@ export function OutputTools({
       <form
         onSubmit={(event) => {
           event.preventDefault()
-          const asked = askedLine(line, size.lines)
+          const asked = parseLineNumber(line, size.lines)
           if (asked === null) return
           setLine('')
           onLine(asked)
@@ -45,7 +45,7 @@ export function OutputTools({
           aria-label="Go to line"
           placeholder="Go to line"
           value={line}
-          error={line !== '' && askedLine(line, size.lines) === null}
+          error={line !== '' && parseLineNumber(line, size.lines) === null}
           onChange={({ currentTarget: { value } }) => setLine(value)}
         />
       </form>

@@ -28,7 +28,7 @@ export function searchWords(search: Search, searching: boolean): string {
 }
 
 /** Parses a typed line number into a line, from 0; null if it is not a number. */
-export function askedLine(text: string, lines: number): number | null {
+export function parseLineNumber(text: string, lines: number): number | null {
   const digits = text.trim().replaceAll(/[,.'\s]/g, '')
   if (!/^\d+$/.test(digits) || lines === 0) return null
   return Math.min(Math.max(Number(digits), 1), lines) - 1

@@ -2,7 +2,7 @@ import t from 'tap'
 import { csvLine, HISTORY_CSV_HEAD, historyCsv } from '../../../src/api/admin/history-csv.ts'
 import { historyJson, useJson } from '../../../src/api/admin/history-json.ts'
 import { noticeBody, noticeChanges } from '../../../src/api/admin/notice-json.ts'
-import { askedUsers, requireAdministrator } from '../../../src/api/others.ts'
+import { requestedUsers, requireAdministrator } from '../../../src/api/others.ts'
 import type { HistoryEntry } from '../../../src/database/history/history-entry.ts'
 import { fc } from '../../fixtures/properties.ts'
 import { strictly } from '../../fixtures/strictly.ts'
@@ -74,14 +74,14 @@ t.test(
   'only administrators with the admin scope can read the history of other users',
   async (t) => {
     const ann = { user: 'ann', role: 'user', scopes: ['read', 'admin'] } as const
-    t.strictSame(await askedUsers(ann), { user: 'ann' })
-    t.strictSame(await askedUsers(ann, 'ann'), { user: 'ann' })
-    await t.rejects(askedUsers(ann, 'bob'), { code: 'ADMINISTRATORS_ONLY' })
-    await t.rejects(askedUsers(ann, '*'), { code: 'ADMINISTRATORS_ONLY' })
+    t.strictSame(await requestedUsers(ann), { user: 'ann' })
+    t.strictSame(await requestedUsers(ann, 'ann'), { user: 'ann' })
+    await t.rejects(requestedUsers(ann, 'bob'), { code: 'ADMINISTRATORS_ONLY' })
+    await t.rejects(requestedUsers(ann, '*'), { code: 'ADMINISTRATORS_ONLY' })
     const root = { ...ann, role: 'administrator' } as const
-    t.strictSame(await askedUsers(root, 'bob'), { user: 'bob' })
-    t.strictSame(await askedUsers(root, '*'), { users: undefined })
-    await t.rejects(askedUsers({ ...root, scopes: ['read'] }, '*'), { code: 'FORBIDDEN_SCOPE' })
+    t.strictSame(await requestedUsers(root, 'bob'), { user: 'bob' })
+    t.strictSame(await requestedUsers(root, '*'), { users: undefined })
+    await t.rejects(requestedUsers({ ...root, scopes: ['read'] }, '*'), { code: 'FORBIDDEN_SCOPE' })
     t.throws(() => requireAdministrator(ann), { code: 'ADMINISTRATORS_ONLY' })
   },
 )

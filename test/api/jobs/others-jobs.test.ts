@@ -1,6 +1,6 @@
 import t from 'tap'
 import { jobFor } from '../../../src/api/jobs/others-jobs.ts'
-import { askedUsers } from '../../../src/api/others.ts'
+import { requestedUsers } from '../../../src/api/others.ts'
 import { AtelierError } from '../../../src/errors.ts'
 import { workbenchJob } from '../../fixtures/jobs/job.ts'
 
@@ -9,14 +9,14 @@ const root = { user: 'root', role: 'administrator', scopes: ['read', 'jobs', 'ad
 const reader = { ...root, scopes: ['read', 'jobs'] } as const
 
 t.test('users list their own jobs, and administrators those of others', async (t) => {
-  t.strictSame(await askedUsers(ann), { user: 'ann' })
-  t.strictSame(await askedUsers(ann, 'ann'), { user: 'ann' })
-  t.strictSame(await askedUsers(root, 'ann'), { user: 'ann' })
-  t.strictSame(await askedUsers(root, '*'), { users: undefined }, 'the jobs of all users')
-  t.strictSame(await askedUsers(root, 'root'), { user: 'root' })
-  await t.rejects(askedUsers(ann, 'bob'), { code: 'ADMINISTRATORS_ONLY' })
-  await t.rejects(askedUsers(ann, '*'), { code: 'ADMINISTRATORS_ONLY' })
-  await t.rejects(askedUsers(reader, '*'), { code: 'FORBIDDEN_SCOPE' })
+  t.strictSame(await requestedUsers(ann), { user: 'ann' })
+  t.strictSame(await requestedUsers(ann, 'ann'), { user: 'ann' })
+  t.strictSame(await requestedUsers(root, 'ann'), { user: 'ann' })
+  t.strictSame(await requestedUsers(root, '*'), { users: undefined }, 'the jobs of all users')
+  t.strictSame(await requestedUsers(root, 'root'), { user: 'root' })
+  await t.rejects(requestedUsers(ann, 'bob'), { code: 'ADMINISTRATORS_ONLY' })
+  await t.rejects(requestedUsers(ann, '*'), { code: 'ADMINISTRATORS_ONLY' })
+  await t.rejects(requestedUsers(reader, '*'), { code: 'FORBIDDEN_SCOPE' })
 })
 
 t.test('users can access their own jobs, and administrators those of others', async (t) => {

@@ -3,7 +3,7 @@ import { userInfo } from 'node:os'
 import type { Fault, Wire } from './fixtures/broken-plugin.ts'
 import {
   answered,
-  asked,
+  changeRequests,
   said,
   submitted,
   told,
@@ -38,9 +38,9 @@ export interface BrokenPlugin {
 const USER = userInfo().username
 const done = { messageType: 4, operationComplete: true, statusMessage: '' }
 const operation = (from: number, to: number) =>
-  asked(5, (request) => (request['operation'] === from ? { operation: to } : {}))
+  changeRequests(5, (request) => (request['operation'] === from ? { operation: to } : {}))
 const outputType = (from: number, to: number) =>
-  asked(6, (request) => (request['outputType'] === from ? { outputType: to } : {}))
+  changeRequests(6, (request) => (request['outputType'] === from ? { outputType: to } : {}))
 const silentFrom = (isIt: (chunk: Buffer) => boolean) => (): Fault => {
   let isSilent = false
   return { bytes: (chunk) => !(isSilent ||= isIt(chunk)) }
@@ -75,7 +75,7 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'accepts any protocol version',
     check: 'bootstrap-version',
     why: /Expected error 10\b/,
-    fault: asked(1, () => ({ version: { major: 3, minor: 0, patch: 0 } })),
+    fault: changeRequests(1, () => ({ version: { major: 3, minor: 0, patch: 0 } })),
   },
   {
     does: 'does not respond to heartbeats',
@@ -392,37 +392,39 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'shows jobs to other users',
     check: 'get-other-user',
     why: /Expected error 3\b/,
-    fault: asked(3, () => ({ username: '*' })),
+    fault: changeRequests(3, () => ({ username: '*' })),
   },
   {
     does: 'filters by the first tag only',
     check: 'list-tags',
     why: /with both of two tags/,
-    fault: asked(3, ({ tags }) => ({ tags: (tags as [] | undefined)?.slice(0, 1) })),
+    fault: changeRequests(3, ({ tags }) => ({ tags: (tags as [] | undefined)?.slice(0, 1) })),
   },
   {
     does: 'filters by the first status only',
     check: 'list-statuses',
     why: /that are Running or Finished/,
-    fault: asked(3, ({ statuses }) => ({ statuses: (statuses as [] | undefined)?.slice(0, 1) })),
+    fault: changeRequests(3, ({ statuses }) => ({
+      statuses: (statuses as [] | undefined)?.slice(0, 1),
+    })),
   },
   {
     does: 'ignores the start time of a list request',
     check: 'list-times',
     why: /submitted after an hour from now/,
-    fault: asked(3, () => ({ startTime: undefined })),
+    fault: changeRequests(3, () => ({ startTime: undefined })),
   },
   {
     does: 'ignores the end time of a list request',
     check: 'list-times',
     why: /before an hour ago/,
-    fault: asked(3, () => ({ endTime: undefined })),
+    fault: changeRequests(3, () => ({ endTime: undefined })),
   },
   {
     does: 'returns all fields instead of the requested ones',
     check: 'list-fields',
     why: /Requested name and user, but got/,
-    fault: asked(3, () => ({ fields: undefined })),
+    fault: changeRequests(3, () => ({ fields: undefined })),
   },
   {
     does: 'returns invalid IP addresses',

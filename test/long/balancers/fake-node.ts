@@ -12,7 +12,7 @@ interface FakeNode {
   /** `host:port`. */
   readonly address: string
   /** The number of requests, without health checks. */
-  asked: number
+  requestCount: number
   does: Doing
 }
 
@@ -23,7 +23,7 @@ export async function fakeNode(t: Test): Promise<FakeNode> {
       response.end('{}')
       return
     }
-    node.asked += 1
+    node.requestCount += 1
     node.does(request, response)
   })
   server.listen(0, '127.0.0.1')
@@ -35,7 +35,7 @@ export async function fakeNode(t: Test): Promise<FakeNode> {
   const node: FakeNode = {
     server,
     address: `127.0.0.1:${(server.address() as AddressInfo).port}`,
-    asked: 0,
+    requestCount: 0,
     does: (_request, response) => void response.end('done'),
   }
   return node

@@ -73,7 +73,7 @@ t.test(
       for (let at = 0; at < 10; at++) await post()
       return urls.length === 10
     })
-    t.strictSame([new Set(urls), well.asked], [new Set(['/s/x/a%2Fb?c']), 0])
+    t.strictSame([new Set(urls), well.requestCount], [new Set(['/s/x/a%2Fb?c']), 0])
 
     await delay(2100)
     hang()

@@ -11,7 +11,7 @@ for (const name of BALANCERS) {
     const nodes = [await fakeNode(t), await fakeNode(t)] as const
     const [one, other] = nodes
     const address = await startBalancer(t, name, [one.address, other.address])
-    const asked = () => one.asked + other.asked
+    const asked = () => one.requestCount + other.requestCount
     // Each request uses a new connection, because HAProxy does not retry requests on a reused connection.
     const dispatcher = new Agent({ pipelining: 0 })
     t.teardown(() => dispatcher.close())

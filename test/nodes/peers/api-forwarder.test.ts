@@ -45,7 +45,7 @@ const WATCH = {
 /** Test nodes with an API. The header x-scopes contains the scopes of a request. */
 class ApiNodes extends TestNodes {
   /** The node names of all API requests, in order. */
-  readonly asked: string[] = []
+  readonly requested: string[] = []
   readonly streams = new Set<string>()
   /** Sessions in the database, of which not every node has heard. */
   readonly rows = new Map<string, Session>()
@@ -82,7 +82,7 @@ class ApiNodes extends TestNodes {
   ) {
     const api = new Api({
       signedIn: async (ctx, next) => {
-        this.asked.push(name)
+        this.requested.push(name)
         const user = ctx.get('x-user') || 'ada'
         const scopes = ctx.get('x-scopes').split(',') as Scope[]
         ctx.state = {
@@ -138,7 +138,7 @@ t.test('every node forwards a request to the node that runs the session', async 
     t.match(answer.headers['content-type'], 'application/json')
     t.same(json(answer), { node: 'b', x: '1' })
   }
-  t.same(nodes.asked, ['a', 'b', 'b'])
+  t.same(nodes.requested, ['a', 'b', 'b'])
 })
 
 t.test('a node forwards requests for a session that another one has just started', async (t) => {
@@ -170,7 +170,7 @@ t.test('both nodes check the user and the scopes of a request', async (t) => {
   const hopped = { ...READ, ...hop }
   t.equal((await ask(a.port, PATH, { headers: { 'x-scopes': 'sessions' } })).status, 403)
   t.equal((await ask(a.port, PATH, { headers: { ...READ, 'x-user': 'eve' } })).status, 404)
-  t.same(nodes.asked, ['a', 'a'], 'no request was forwarded')
+  t.same(nodes.requested, ['a', 'a'], 'no request was forwarded')
   t.equal((await ask(b.port, PATH, { headers: { ...hop, 'x-scopes': 'sessions' } })).status, 403)
   t.equal((await ask(b.port, PATH, { headers: { ...hopped, 'x-user': 'eve' } })).status, 404)
   t.equal((await ask(b.port, PATH, { headers: hopped })).status, 200)
@@ -187,7 +187,7 @@ t.test('a forged hop header is refused for every path', async (t) => {
   }
   const other = hopFrom('a', { url: PATH }, { session: 'two', to: 'b' })
   t.equal((await ask(b.port, PATH, { headers: { ...READ, ...other } })).status, 403)
-  t.same(nodes.asked, ['b'])
+  t.same(nodes.requested, ['b'])
 })
 
 t.test('a request is forwarded once, and once more if the session has moved', async (t) => {
@@ -197,7 +197,7 @@ t.test('a request is forwarded once, and once more if the session has moved', as
   const answer = await ask(a.port, PATH, { headers: READ })
   t.equal(answer.status, 421)
   t.match(json(answer), { error: { code: 'SESSION_MOVED' } })
-  t.same(nodes.asked, ['a', 'b', 'b'])
+  t.same(nodes.requested, ['a', 'b', 'b'])
   t.notMatch(Object.keys(answer.headers).join(), 'x-atelier')
   await nodes.startApi('c', [{ ...there, node: 'c' }])
   nodes.onRefresh = () => a.known.set('one', { ...there, node: 'c' })
@@ -211,7 +211,7 @@ t.test('a third node relays API requests between two that have no connection', a
   const c = await nodes.startApi('c', [there])
   nodes.own.set('a', { name: 'b', url: `http://127.0.0.1:${c.port}`, via: 'c', failed: false })
   t.match(json(await ask(a.port, PATH, { headers: READ })), { node: 'b' })
-  t.same(nodes.asked, ['a', 'c', 'b'])
+  t.same(nodes.requested, ['a', 'c', 'b'])
 })
 
 t.test('nodes with certificates forward API requests to each other', async (t) => {

@@ -1,7 +1,7 @@
 import t from 'tap'
 import type { Span } from '../../../src/web/output/ansi-spans.ts'
 import { markMatches } from '../../../src/web/output/mark-matches.ts'
-import { askedLine, sizeWords, toEndWords } from '../../../src/web/output/output-words.ts'
+import { parseLineNumber, sizeWords, toEndWords } from '../../../src/web/output/output-words.ts'
 
 t.test('highlights matches, even across several colours', async (t) => {
   const span = (text: string, colour: string | null = null): Span => ({
@@ -40,7 +40,7 @@ t.test('limits a line number to the existing lines', async (t) => {
     ['x', 10, null],
     ['1', 0, null],
   ]
-  for (const [text, lines, line] of cases) t.equal(askedLine(text, lines), line, text)
+  for (const [text, lines, line] of cases) t.equal(parseLineNumber(text, lines), line, text)
 })
 
 t.test('shows the size of the output and the number of new lines', async (t) => {

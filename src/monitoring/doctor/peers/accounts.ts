@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { findAccount } from '../../../system/accounts/accounts.ts'
 import { failed, ok, skipped, type Check } from '../check.ts'
-import type { AskedPeers } from './asked-peers.ts'
+import type { DoctorPeers } from './asked-peers.ts'
 
 const accountBody = z.object({ account: z.object({ uid: z.int() }).nullable() })
 
@@ -32,7 +32,7 @@ export const accounts: Check = {
   },
 }
 
-async function differenceOf(asked: AskedPeers, name: string): Promise<string | undefined> {
+async function differenceOf(asked: DoctorPeers, name: string): Promise<string | undefined> {
   const own = (await findAccount(name))?.uid
   const reported = await asked.askAll(`/accounts/${encodeURIComponent(name)}`, (answer) =>
     accountBody.parse(answer),

@@ -27,7 +27,7 @@ interface Survey {
 }
 
 /** The other nodes of the cluster. Requests to them use this node's name and the cluster key. */
-export class AskedPeers {
+export class DoctorPeers {
   /** The name of this node, even before its first start. */
   readonly name: string
   /** This node as the database lists it; undefined while it is offline. */
@@ -62,7 +62,7 @@ export class AskedPeers {
     readonly node: string | undefined
     readonly database: () => Promise<Database>
     readonly clusterKey: () => Promise<ClusterKey>
-  }): Promise<AskedPeers> {
+  }): Promise<DoctorPeers> {
     const { config, node, database, clusterKey } = deps
     if (!config.cluster.enabled)
       throw new CheckSkipped('This node does not belong to a cluster (cluster.enabled).')
@@ -71,7 +71,7 @@ export class AskedPeers {
     const key = (await clusterKey()).derive('peer hops')
     const trust = readPeerTrust(config)
     const client = new PeerClient({ hops: new SealedHops({ key, node: name }), trust })
-    return new AskedPeers({ name, client, ...(await survey(name, store, client)) })
+    return new DoctorPeers({ name, client, ...(await survey(name, store, client)) })
   }
 
   /** The online nodes that this node reaches. Throws a CheckSkipped if there are none. */

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { failed, ok, skipped, type Check, type Finding } from '../check.ts'
-import { listed, type AskedPeers } from './asked-peers.ts'
+import { listed, type DoctorPeers } from './asked-peers.ts'
 
 const POLL_MS = 1000
 /** Members that cannot hear each other try again within two gossip rounds of 5 s. */
@@ -45,7 +45,7 @@ export const gossip: Check = {
   },
 }
 
-async function waysOf(asked: AskedPeers, own: string, since: number): Promise<readonly Ways[]> {
+async function waysOf(asked: DoctorPeers, own: string, since: number): Promise<readonly Ways[]> {
   const all = [...asked.reached(), ...(asked.own === undefined ? [] : [asked.own])]
   const heard = await Promise.all(
     all.map(async (node) => ({

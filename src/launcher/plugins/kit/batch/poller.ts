@@ -23,7 +23,7 @@ export class Poller {
   #lookedAt = 0
   #answerMs = 0
   #silentSince: number | undefined
-  #isAsked = false
+  #isRequested = false
   #isStopped = false
 
   constructor(deps: PollerDeps) {
@@ -49,7 +49,7 @@ export class Poller {
 
   /** Looks once more within an interval, because a client has asked about a job. */
   noteInterest(): void {
-    this.#isAsked = true
+    this.#isRequested = true
     this.#plan()
   }
 
@@ -60,7 +60,7 @@ export class Poller {
 
   async #look(): Promise<boolean> {
     clearTimeout(this.#timer)
-    this.#isAsked = false
+    this.#isRequested = false
     const answerMs = await this.#deps.look().catch((error: unknown) => {
       this.#deps.log.error({ err: error }, 'Cannot update the jobs')
       return undefined
@@ -86,7 +86,7 @@ export class Poller {
         quietFor: now - (this.#events.get(id) ?? Number.NEGATIVE_INFINITY),
       })),
       interval: this.#deps.interval,
-      isAsked: this.#isAsked,
+      isAsked: this.#isRequested,
       answerMs: this.#answerMs,
       silentFor: now - (this.#silentSince ?? now),
     })
