@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events'
 import { isDeepStrictEqual } from 'node:util'
 import {
-  askSeeds,
+  lookUpSeeds,
   BindError,
   type Lookup,
   reachableAddress,
@@ -229,7 +229,7 @@ export class SwimMembership extends EventEmitter<MembershipEvents> implements Me
   }
 
   async #sync(): Promise<void> {
-    const seeds = await askSeeds(this.#deps.seeds, {
+    const seeds = await lookUpSeeds(this.#deps.seeds, {
       lookup: this.#deps.lookup ?? resolveName,
       problem: (error) => void this.emit('problem', error),
     })

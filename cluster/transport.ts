@@ -173,7 +173,7 @@ interface SeedDeps {
  * Returns the current addresses of the seeds. Never rejects, because a cluster works without its
  * seeds.
  */
-export async function askSeeds(seeds: Seeds, deps: SeedDeps): Promise<readonly string[]> {
+export async function lookUpSeeds(seeds: Seeds, deps: SeedDeps): Promise<readonly string[]> {
   try {
     return await resolveSeeds(await seeds(), deps)
   } catch (cause) {

@@ -71,7 +71,7 @@ async function startSessions(
     say(`session ${started} of ${count}`)
     const some = Array.from({ length: Math.min(AT_ONCE, count - started) }, async () => {
       const asked = { ide: 'jupyterlab' }
-      const { status, body } = await user.ask<SessionAnswer>('POST', '/api/v1/sessions', asked)
+      const { status, body } = await user.request<SessionAnswer>('POST', '/api/v1/sessions', asked)
       if (status !== 201) throw new Error(`the start was refused: ${JSON.stringify(body)}`)
       ids.push(body.id)
       await events.reached(body.id, 'Active')
@@ -116,6 +116,6 @@ function besideIdes(directory: string): readonly Figure[] {
 }
 
 async function stopSessions({ user }: StartedAtelier, ids: readonly string[]): Promise<void> {
-  for (const id of ids) await user.ask('DELETE', `/api/v1/sessions/${id}?force=true`)
+  for (const id of ids) await user.request('DELETE', `/api/v1/sessions/${id}?force=true`)
   for (const id of ids) await user.untilState(id, 'Stopped')
 }

@@ -93,14 +93,14 @@ export async function startOne(
   wanted: object = {},
 ): Promise<Start> {
   const clicked = performance.timeOrigin + performance.now()
-  const { status, body } = await user.ask<SessionAnswer>('POST', '/api/v1/sessions', {
+  const { status, body } = await user.request<SessionAnswer>('POST', '/api/v1/sessions', {
     ide: 'jupyterlab',
     ...wanted,
   })
   if (status !== 201) throw new Error(`the start was refused: ${JSON.stringify(body)}`)
   const active = await events.reached(body.id, 'Active')
   const moments = JSON.parse(readFileSync(standInMoments(directory, body.id), 'utf8')) as Moments
-  await user.ask('DELETE', `/api/v1/sessions/${body.id}?force=true`)
+  await user.request('DELETE', `/api/v1/sessions/${body.id}?force=true`)
   await events.reached(body.id, 'Stopped')
   // Wait like a user, who does not start the next session immediately.
   await delay(100)

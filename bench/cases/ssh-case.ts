@@ -32,7 +32,7 @@ export const sshCase: BenchCase = {
     const { user } = atelier
     await user.start('ssh', 'Active', { name: 'bench' })
     const wanted = { name: 'bench', scopes: ['read', 'ssh'], expiresInDays: 1 }
-    const { body } = await user.ask<{ token: string }>('POST', '/api/v1/tokens', wanted)
+    const { body } = await user.request<{ token: string }>('POST', '/api/v1/tokens', wanted)
     writeFileSync(join(home, 'token'), body.token, { mode: 0o600 })
     writeFileSync(join(home, 'atelier.js'), await (await user.fetch('/api/v1/client')).text())
     await shell(

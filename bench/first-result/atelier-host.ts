@@ -41,12 +41,12 @@ export async function startAtelierHost(
       return clickOn(dialog.getByRole('button', { name: 'Start session' }))
     },
     async endSession() {
-      const { body } = await user.ask<{ items: SessionAnswer[] }>('GET', '/api/v1/sessions')
+      const { body } = await user.request<{ items: SessionAnswer[] }>('GET', '/api/v1/sessions')
       for (const { id } of body.items) {
-        await user.ask('DELETE', `/api/v1/sessions/${id}?force=true`)
+        await user.request('DELETE', `/api/v1/sessions/${id}?force=true`)
         await user.untilState(id, 'Stopped')
         // The second request removes the session from the list.
-        await user.ask('DELETE', `/api/v1/sessions/${id}`)
+        await user.request('DELETE', `/api/v1/sessions/${id}`)
       }
     },
     async stop() {
@@ -55,7 +55,7 @@ export async function startAtelierHost(
     },
   }
   const prepare: Host['prepare'] = async (page, ide) => {
-    const { body } = await user.ask<SessionAnswer>('POST', '/api/v1/sessions', { ide })
+    const { body } = await user.request<SessionAnswer>('POST', '/api/v1/sessions', { ide })
     await user.untilState(body.id, 'Active')
     await delay(REST_MS)
     return async () => void (await page.goto(line.origin + body.url, { waitUntil: 'commit' }))

@@ -76,7 +76,7 @@ async function routesOf(user: ApiUser): Promise<readonly string[]> {
 }
 
 async function asked(user: ApiUser, route: string): Promise<{ readonly next?: string | null }> {
-  const { status, body } = await user.ask<{ next?: string | null }>('GET', `/api/v1${route}`)
+  const { status, body } = await user.request<{ next?: string | null }>('GET', `/api/v1${route}`)
   if (status !== 200) throw new Error(`${route}: ${status} ${JSON.stringify(body)}`)
   return body
 }

@@ -39,23 +39,23 @@ export class Person {
 
   /** Starts a session, waits until it is Active, and loads a page of it. */
   async start(): Promise<void> {
-    const body = await this.#ask('POST', '/api/v1/sessions', { ide: 'jupyterlab' })
+    const body = await this.#request('POST', '/api/v1/sessions', { ide: 'jupyterlab' })
     const { id, url } = JSON.parse(body) as SessionAnswer
     await this.#reached(id, 'Active')
-    await this.#ask('GET', `${url}api/status`)
+    await this.#request('GET', `${url}api/status`)
   }
 
   /** Stops and removes all sessions, and closes the page. */
   async leave(): Promise<void> {
     for (const id of this.sessions.keys()) {
-      await this.#ask('DELETE', `/api/v1/sessions/${id}`)
+      await this.#request('DELETE', `/api/v1/sessions/${id}`)
       await this.#reached(id, 'Stopped')
-      if (!this.#removed.has(id)) await this.#ask('DELETE', `/api/v1/sessions/${id}`)
+      if (!this.#removed.has(id)) await this.#request('DELETE', `/api/v1/sessions/${id}`)
     }
     this.#stream?.destroy()
   }
 
-  async #ask(method: string, path: string, body?: object): Promise<string> {
+  async #request(method: string, path: string, body?: object): Promise<string> {
     return text(await send(this.port, method, path, { cookie: this.cookie }, body))
   }
 

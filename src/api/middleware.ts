@@ -165,7 +165,7 @@ export interface HolderDeps {
 
 export interface JobHolderDeps extends Pick<HolderDeps, 'apiForwarder'> {
   /** Returns a job to its owner or an administrator. Throws JOB_NOT_FOUND. */
-  readonly jobFor: (asking: SignedIn, id: string) => Promise<WorkbenchJob>
+  readonly jobFor: (caller: SignedIn, id: string) => Promise<WorkbenchJob>
   /** True if every node can read the files of all jobs. */
   readonly jobsShared: boolean
 }

@@ -6,7 +6,7 @@ import type { SignedIn } from './sign-in/signed-in.ts'
 // Routes for all users give administrators and roles more only by these functions, so that the audit log learns of it.
 
 /** The user who sends the request. */
-export type Asking = Pick<SignedIn, 'user' | 'role' | 'roles' | 'right' | 'scopes' | 'usesPower'>
+export type Caller = Pick<SignedIn, 'user' | 'role' | 'roles' | 'right' | 'scopes' | 'usesPower'>
 
 /** Selects work by its owner. Both conditions must hold, and none selects the work of all users. */
 export interface Owners {
@@ -34,28 +34,28 @@ export function withRoles(deps: RoleDeps, signedIn: Middleware<SignedIn>): Middl
  * Returns the users on whom the caller may use `asking.right`; undefined for none. Without a right, only administrators
  * reach anybody. All rights beyond a user's own work are decided here.
  */
-export function reachOf({ role, roles, right, scopes }: Asking): Reach | undefined {
+export function reachOf({ role, roles, right, scopes }: Caller): Reach | undefined {
   if (!scopes.includes('admin')) return undefined
   if (role === 'administrator') return EVERYBODY
   return right && roles?.reachOf(right)
 }
 
 /** Like `reachOf`, but throws FORBIDDEN_SCOPE or ADMINISTRATORS_ONLY, also if the reach does not have `user`. */
-export async function requireReach(asking: Asking, user?: string): Promise<Reach> {
-  const reach = reachOf(asking) ?? refuse(asking)
+export async function requireReach(caller: Caller, user?: string): Promise<Reach> {
+  const reach = reachOf(caller) ?? refuse(caller)
   if (user === undefined || (await reach.has(user))) return reach
   // The same answer for a user who does not exist.
   throw new AtelierError('ADMINISTRATORS_ONLY', 'Your role does not cover this user.')
 }
 
 /** Throws FORBIDDEN_SCOPE or ADMINISTRATORS_ONLY unless the caller is an administrator with the scope "admin". */
-export function requireAdministrator(asking: Asking): void {
-  const withoutRight = { ...asking, right: undefined }
+export function requireAdministrator(caller: Caller): void {
+  const withoutRight = { ...caller, right: undefined }
   if (reachOf(withoutRight) === undefined) refuse(withoutRight)
-  asking.usesPower?.(undefined)
+  caller.usesPower?.(undefined)
 }
 
-function refuse({ scopes, roles, right }: Asking): never {
+function refuse({ scopes, roles, right }: Caller): never {
   if (!scopes.includes('admin')) {
     const message = 'This requires the scope "admin", which your API token does not have.'
     throw new AtelierError('FORBIDDEN_SCOPE', message)
@@ -65,21 +65,21 @@ function refuse({ scopes, roles, right }: Asking): never {
 }
 
 /** Returns the names of the users whom the caller reaches; undefined for everybody. Throws like `requireReach`. */
-export async function reachedUsers(asking: Asking): Promise<readonly string[] | undefined> {
-  return (await requireReach(asking)).names()
+export async function reachedUsers(caller: Caller): Promise<readonly string[] | undefined> {
+  return (await requireReach(caller)).names()
 }
 
 /**
  * Returns the users that a request asks about: the caller by default, else `whose`. `*` means the caller and all users
  * whom the caller reaches. Throws like `requireReach`.
  */
-export async function requestedUsers(asking: Asking, whose: string = asking.user): Promise<Owners> {
-  if (whose === asking.user) return { user: whose }
-  const reach = await requireReach(asking, whose === '*' ? undefined : whose)
-  asking.usesPower?.(undefined)
+export async function requestedUsers(caller: Caller, whose: string = caller.user): Promise<Owners> {
+  if (whose === caller.user) return { user: whose }
+  const reach = await requireReach(caller, whose === '*' ? undefined : whose)
+  caller.usesPower?.(undefined)
   if (whose !== '*') return { user: whose }
   const names = await reach.names()
-  return { users: names && [asking.user, ...names] }
+  return { users: names && [caller.user, ...names] }
 }
 
 /** Returns the items of these users; all items if `users` is undefined. */
@@ -96,18 +96,18 @@ export function ofUsers<T extends { readonly user: string }>(
  * and the route must look among the caller's own.
  */
 export async function amongAll<T extends { readonly user: string }>(
-  asking: Asking,
+  caller: Caller,
   find: () => Promise<T | undefined>,
 ): Promise<T | undefined> {
-  const reach = reachOf(asking)
+  const reach = reachOf(caller)
   const found = reach && (await find())
-  if (found === undefined || found.user === asking.user) return found
+  if (found === undefined || found.user === caller.user) return found
   if (!(await reach?.has(found.user))) return undefined
-  asking.usesPower?.(found.user)
+  caller.usesPower?.(found.user)
   return found
 }
 
 /** True if only a role gives the caller access to this work. Its arguments and logs may contain secrets. */
-export function isByRole(asking: Asking, work: { readonly user: string }): boolean {
-  return work.user !== asking.user && asking.role !== 'administrator'
+export function isByRole(caller: Caller, work: { readonly user: string }): boolean {
+  return work.user !== caller.user && caller.role !== 'administrator'
 }

@@ -1,6 +1,6 @@
 import type { Log } from '../log.ts'
 import {
-  askServer,
+  fetchServerState,
   choosePrimary,
   describeStates,
   markOutdated,
@@ -57,7 +57,7 @@ export class PrimaryWatch {
 
   /** Asks all servers at once, and returns the primary if there is one. */
   async search(): Promise<Server | undefined> {
-    const answers = await Promise.all(this.#deps.servers.map(askServer))
+    const answers = await Promise.all(this.#deps.servers.map(fetchServerState))
     const { states, timelines } = markOutdated(answers, this.#timelines)
     this.#states = states
     this.#timelines = timelines

@@ -21,7 +21,7 @@ export interface ServerState {
 export type Timelines = ReadonlyMap<string, number>
 
 /** Asks a server for its role on a new connection. Never throws, and never answers `outdated`. */
-export async function askServer(server: Server): Promise<ServerState> {
+export async function fetchServerState(server: Server): Promise<ServerState> {
   const { config } = server
   let client: pg.Client | undefined
   try {

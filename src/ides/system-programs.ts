@@ -105,12 +105,12 @@ export async function reachableByAll(directory: string): Promise<boolean> {
 }
 
 async function askVersion(file: string): Promise<string | null> {
-  const output = await askProgram(file, '--version')
+  const output = await readProgramOutput(file, '--version')
   return /^(?:code-server )?v?(\d+\.\d+[\w.+-]*)/m.exec(output)?.[1] ?? null
 }
 
 /** Returns what a program prints for one flag, also if it fails. */
-export async function askProgram(file: string, flag: string): Promise<string> {
+export async function readProgramOutput(file: string, flag: string): Promise<string> {
   const { stdout } = await execa(file, [flag], {
     // Without this HOME, code-server would write a configuration file to the home directory.
     env: { HOME: '/nonexistent', PATH: '/usr/local/bin:/usr/bin:/bin', LANG: 'C.UTF-8' },

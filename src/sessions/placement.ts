@@ -128,7 +128,7 @@ export class Placement {
     request: PlacementRequest,
     refused: ReadonlySet<string>,
   ): Promise<GpuWork | undefined> {
-    const named = await this.#ask(request, refused)
+    const named = await this.#askProgram(request, refused)
     // The nodes may have changed while the program was running.
     const candidates = this.#candidates(request, refused)
     const isThere = candidates.some(({ name }) => name === named)
@@ -148,7 +148,10 @@ export class Placement {
     )
   }
 
-  async #ask(request: PlacementRequest, refused: ReadonlySet<string>): Promise<string | undefined> {
+  async #askProgram(
+    request: PlacementRequest,
+    refused: ReadonlySet<string>,
+  ): Promise<string | undefined> {
     if (this.#deps.program === undefined) return undefined
     const candidates = this.#candidates(request, refused)
     if (candidates.length === 0) return undefined

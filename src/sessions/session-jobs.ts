@@ -207,7 +207,8 @@ export class SessionJobs {
   async isReady(session: Session, location: Location, signal: AbortSignal): Promise<boolean> {
     if (location.kind === 'socket' && !(await socketAppears(location.path, signal))) return false
     return (
-      (await this.#ask(session, location, signal, (ide, ...asked) => ide.ready(...asked))) ?? false
+      (await this.#request(session, location, signal, (ide, ...asked) => ide.ready(...asked))) ??
+      false
     )
   }
 
@@ -217,7 +218,7 @@ export class SessionJobs {
     location: Location,
     signal: AbortSignal,
   ): Promise<boolean | undefined> {
-    return this.#ask(
+    return this.#request(
       session,
       location,
       signal,
@@ -231,13 +232,13 @@ export class SessionJobs {
     location: Location,
     signal: AbortSignal,
   ): Promise<boolean | undefined> {
-    return this.#ask(session, location, signal, (ide, ...asked) => ide.busy(...asked))
+    return this.#request(session, location, signal, (ide, ...asked) => ide.busy(...asked))
   }
 
   /** Returns the documents whose code runs now, as far as the IDE reports them. */
   async running(session: Session, signal: AbortSignal): Promise<readonly string[]> {
     if (session.location === null) return []
-    const found = await this.#ask(session, session.location, signal, async (ide, ...asked) =>
+    const found = await this.#request(session, session.location, signal, async (ide, ...asked) =>
       ide.running?.(...asked),
     )
     return found?.slice(0, MOST_RUNNING).map((path) => path.slice(0, WIDTH)) ?? []
@@ -249,7 +250,7 @@ export class SessionJobs {
     signal: AbortSignal,
   ): Promise<boolean | null | undefined> {
     if (session.location === null) return undefined
-    return this.#ask(session, session.location, signal, async (ide, ...asked) =>
+    return this.#request(session, session.location, signal, async (ide, ...asked) =>
       ide.hasUnsavedOutput?.(...asked),
     )
   }
@@ -257,7 +258,7 @@ export class SessionJobs {
   /** Returns how much of its workspace a stopping IDE has saved, in bytes; undefined if it does not report a stop. */
   async savedBytes(session: Session, signal: AbortSignal): Promise<number | undefined> {
     if (session.location === null) return undefined
-    const bytes = await this.#ask(session, session.location, signal, async (ide, ...asked) =>
+    const bytes = await this.#request(session, session.location, signal, async (ide, ...asked) =>
       ide.savedBytes?.(...asked),
     )
     return bytes ?? undefined
@@ -290,7 +291,7 @@ export class SessionJobs {
     return logTail(output, this.#deps.secretOf(session), this.#deps.access.tokenOf(session))
   }
 
-  async #ask<T>(
+  async #request<T>(
     session: Session,
     location: Location,
     signal: AbortSignal,

@@ -80,7 +80,7 @@ class World {
   }
 
   /** Asks for a session as any user. */
-  async ask(user: string, headers: IncomingHttpHeaders = {}, id = 'abc') {
+  async check(user: string, headers: IncomingHttpHeaders = {}, id = 'abc') {
     const own = pairOf(await cookie.seal(this.signIn(user), true))
     return this.access.admit(request({ cookie: own, ...headers }), id, 'request')
   }
@@ -211,11 +211,11 @@ t.test('a browser that has seen a restart reaches the restarted session', async 
 t.test('the audit log learns who opens a session or app, and who is refused', async (t) => {
   const world = new World()
   for (let again = 0; again < 3; again++) {
-    await world.ask('ann')
+    await world.check('ann')
     await world.openApp('ann')
     await world.openApp('bob')
-    await t.rejects(world.ask('bob'), NOT_FOUND)
-    await t.rejects(world.ask('bob', {}, 'none'), NOT_FOUND)
+    await t.rejects(world.check('bob'), NOT_FOUND)
+    await t.rejects(world.check('bob', {}, 'none'), NOT_FOUND)
     await t.rejects(world.openApp('eve'), NOT_FOUND)
     await t.rejects(world.sessionOfApp(app, 'fay'), NOT_FOUND)
   }
@@ -234,7 +234,7 @@ t.test(
     const world = new World()
     const page = { 'sec-fetch-dest': 'document' }
     const count = async (headers: IncomingHttpHeaders = {}) => {
-      await world.ask('ann', headers)
+      await world.check('ann', headers)
       return world.recorded().length
     }
     t.equal(await count({ via: 'node' }), 0, 'the first node records a forwarded request')

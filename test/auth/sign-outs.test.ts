@@ -13,21 +13,21 @@ class Table implements SignOutStore {
   away = false
 
   async insert(signOut: SignOut): Promise<void> {
-    this.#ask(`insert ${signOut.user}`)
+    this.#query(`insert ${signOut.user}`)
     this.rows.set(signOut.id, signOut)
   }
 
   async find(id: string): Promise<SignOut | undefined> {
-    this.#ask('find')
+    this.#query('find')
     return this.rows.get(id)
   }
 
   async list(seconds?: number): Promise<readonly SignOut[]> {
-    this.#ask(`list ${seconds ?? 'all'}`)
+    this.#query(`list ${seconds ?? 'all'}`)
     return [...this.rows.values()]
   }
 
-  #ask(what: string): void {
+  #query(what: string): void {
     this.queries.push(what)
     if (this.away) throw new AtelierError('DATABASE_UNAVAILABLE')
   }

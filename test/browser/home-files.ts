@@ -12,7 +12,7 @@ interface HomeFiles {
 
 /** Creates the folder until the test ends. `hello.sh` prints its arguments, and `wait.sh` never ends. */
 export async function makeHomeFiles(t: Test, user: ApiUser): Promise<HomeFiles> {
-  const home = (await user.ask<{ path: string }>('GET', '/api/v1/files')).body.path
+  const home = (await user.request<{ path: string }>('GET', '/api/v1/files')).body.path
   const folder = await mkdtemp(join(home, 'browser-'))
   await chmod(folder, 0o755)
   t.teardown(() => rm(folder, { recursive: true, force: true, maxRetries: 10 }))

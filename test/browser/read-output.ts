@@ -181,7 +181,7 @@ exit 3`,
     // A chart needs at least two samples.
     await until(async () => {
       const path = `/api/v1/jobs/${job.id}/usage`
-      return (await user.ask<{ samples: unknown[] }>('GET', path)).body.samples.length > 1
+      return (await user.request<{ samples: unknown[] }>('GET', path)).body.samples.length > 1
     })
     await scripts.finish(script)
     await page.getByText('Exit code 3', { exact: true }).waitFor()

@@ -73,7 +73,7 @@ async function viewOf(deps: CalmDeps): Promise<View> {
 async function nodeViewOf({ administrator, users }: CalmDeps, server: Server): Promise<NodeView> {
   const address = `http://${server.place}`
   const list = async <T>(path: string) => {
-    const answer = await administrator.ask<{ items: T[] }>('GET', `/api/v1${path}`, { address })
+    const answer = await administrator.request<{ items: T[] }>('GET', `/api/v1${path}`, { address })
     if (answer.status !== 200) throw new Error(`${path}: ${errorOf(answer)}`)
     return answer.body.items
   }

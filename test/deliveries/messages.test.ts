@@ -95,7 +95,7 @@ t.test('no document goes to a removed reader, or after an edit', async (t) => {
   const read = documentReader({
     jobs: { get: async () => job },
     schedules: { get: async () => ({ request: { notify } }) },
-    fileServers: { ask: async () => ({ entries }) },
+    fileServers: { request: async () => ({ entries }) },
   } as unknown as Parameters<typeof documentReader>[0])
   t.equal(await read({ user: 'ann', job: 'j', reader: 'left@example.org' }, 1), 'removed reader')
   t.equal(await read({ user: 'ann', job: 'j', reader: 'stays@example.org' }, 1), 'changed')

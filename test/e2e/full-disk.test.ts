@@ -26,13 +26,13 @@ t.test('a full disk is reported, and sessions start again when there is space', 
   t.ok(statSync(filler).size > 500_000)
 
   await until(async () => (await user.fetch('/ready')).status === 503)
-  t.match(await user.ask('POST', '/api/v1/sessions', { ide: 'jupyterlab' }), {
+  t.match(await user.request('POST', '/api/v1/sessions', { ide: 'jupyterlab' }), {
     status: 503,
     body: { error: { code: 'NO_NODE', message: `The disk is full at ${disk}` } },
   })
   await rm(filler)
   await until(async () => (await user.fetch('/ready')).ok)
   const { id } = await user.start('jupyterlab')
-  await user.ask('DELETE', `/api/v1/sessions/${id}?force=true`)
+  await user.request('DELETE', `/api/v1/sessions/${id}?force=true`)
   await user.untilState(id, 'Stopped')
 })

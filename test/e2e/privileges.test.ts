@@ -20,7 +20,7 @@ import { SHELL_NAME } from '../../src/system/accounts/lookup-shells.ts'
 import { makeAccount, runAs } from '../fixtures/identity/accounts.ts'
 import { signIn } from '../fixtures/api.ts'
 import { dataDirectory, killJobs, startTestAtelier } from '../fixtures/atelier.ts'
-import { askLauncher } from '../fixtures/clients/launcher-talk.ts'
+import { requestLauncherStatus } from '../fixtures/clients/launcher-talk.ts'
 import { placePlainIde, told } from '../fixtures/sessions/plain-ide.ts'
 import { until } from '../fixtures/until.ts'
 import { strictly } from '../fixtures/strictly.ts'
@@ -114,8 +114,8 @@ t.test('the node process runs without privileges', async (t) => {
     t.equal((folder.mode & 0o7777).toString(8), '3710')
     t.equal(folder.gid, account.gid)
     t.not(folder.uid, account.uid)
-    t.match(await askLauncher(account, socket), /^200 /, 'the account of the node')
-    t.equal(await askLauncher(await makeAccount(t), socket), 'EACCES', 'another user')
+    t.match(await requestLauncherStatus(account, socket), /^200 /, 'the account of the node')
+    t.equal(await requestLauncherStatus(await makeAccount(t), socket), 'EACCES', 'another user')
     chmodSync(join(socket, '..'), 0o777)
     const member = await makeAccount(t)
     const replace = `rm '${socket}' && exec env -i '${process.execPath}' -e 'require("node:http").createServer((q, r) => r.end("stolen")).listen({path: process.argv[1], writableAll: true}, () => console.log("listens"))' '${socket}'`
@@ -135,7 +135,7 @@ t.test('the node process runs without privileges', async (t) => {
     t.teardown(() => thief.kill('SIGKILL'))
     await new Promise((resolve) => thief.stdout.once('data', resolve))
     t.equal(
-      (await user.ask('GET', `${session.url}api/told`)).status,
+      (await user.request('GET', `${session.url}api/told`)).status,
       502,
       'the node does not trust a replaced socket',
     )
@@ -220,19 +220,23 @@ t.test("a Launcher that runs every user's jobs", async (t) => {
     t.same(modes('launcher/launcher.sock'), ['660', 0, account.gid])
     t.same(modes('launcher/launcher.key'), ['640', 0, account.gid])
 
-    t.match(await askLauncher(account, socket, key), /^200 .*Green/)
-    t.equal(await askLauncher(account, socket), '403 ', 'without the key')
-    t.equal(await askLauncher(account, socket, key.replace(/^./, '-')), '403 ', 'with a wrong key')
-    t.equal(await askLauncher(await makeAccount(t), socket, key), 'EACCES', 'a user')
+    t.match(await requestLauncherStatus(account, socket, key), /^200 .*Green/)
+    t.equal(await requestLauncherStatus(account, socket), '403 ', 'without the key')
+    t.equal(
+      await requestLauncherStatus(account, socket, key.replace(/^./, '-')),
+      '403 ',
+      'with a wrong key',
+    )
+    t.equal(await requestLauncherStatus(await makeAccount(t), socket, key), 'EACCES', 'a user')
 
     const forged = await makeAccount(t, { options: ['--groups', account.name] })
-    const asMember = await askLauncher(forged, socket, key)
+    const asMember = await requestLauncherStatus(forged, socket, key)
     t.match(
       asMember,
       /^(ECONNRESET|EPIPE)$/,
       'a user in the group of the node account, with the key',
     )
-    for (let again = 0; again < 2; again++) await askLauncher(forged, socket, key)
+    for (let again = 0; again < 2; again++) await requestLauncherStatus(forged, socket, key)
     const told = log()
       .split('\n')
       .filter((line) => line.includes('Refused a '))

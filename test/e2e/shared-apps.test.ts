@@ -90,10 +90,10 @@ t.test('owners open web apps for others, through every node', async (t) => {
 
   let cookie = ''
   await t.test('a named user opens the app, and other users do not', async (t) => {
-    t.equal((await alice.ask('PUT', sharing, { users: ['no-such-user'] })).status, 400)
-    t.equal((await alice.ask('PUT', sharing, {})).status, 400)
-    t.equal((await alice.ask('PUT', sharing, { users: [guest.name] })).status, 200)
-    const { body } = await bob.ask<{ items: object[] }>('GET', '/api/v1/shared-apps')
+    t.equal((await alice.request('PUT', sharing, { users: ['no-such-user'] })).status, 400)
+    t.equal((await alice.request('PUT', sharing, {})).status, 400)
+    t.equal((await alice.request('PUT', sharing, { users: [guest.name] })).status, 200)
+    const { body } = await bob.request<{ items: object[] }>('GET', '/api/v1/shared-apps')
     t.match(body.items, strictly([{ owner: owner.name, url: `/apps/${session.id}/${port}/` }]))
     const { code } = await until(async () => {
       const opened = await open(bob, second)
@@ -116,7 +116,7 @@ t.test('owners open web apps for others, through every node', async (t) => {
     // A connection that is cut may report an error first.
     for (const socket of sockets) socket.on('error', () => undefined)
     const closed = sockets.map((socket) => new Promise((resolve) => socket.once('close', resolve)))
-    t.equal((await alice.ask('DELETE', sharing)).status, 204)
+    t.equal((await alice.request('DELETE', sharing)).status, 204)
     await Promise.all(closed)
     // A node that learns of it during a request closes the connection without an answer.
     for (const node of [first, second]) {
@@ -147,10 +147,10 @@ t.test('owners open web apps for others, through every node', async (t) => {
   })
 
   await t.test('the owner opens it for everybody who is signed in', async (t) => {
-    t.equal((await alice.ask('PUT', sharing, { everyone: true })).status, 200)
+    t.equal((await alice.request('PUT', sharing, { everyone: true })).status, 200)
     t.equal((await open(carol, first)).status, 302)
     const path = `/api/v1/sessions/${session.id}/ports`
-    const { body } = await alice.ask<{ shared: object[] }>('GET', path)
+    const { body } = await alice.request<{ shared: object[] }>('GET', path)
     t.match(
       body,
       strictly({
@@ -177,6 +177,6 @@ t.test('owners open web apps for others, through every node', async (t) => {
     await closed
     for (const node of [first, second])
       await until(async () => (await open(carol, node)).status === 404)
-    t.strictSame((await carol.ask('GET', '/api/v1/shared-apps')).body, { items: [] })
+    t.strictSame((await carol.request('GET', '/api/v1/shared-apps')).body, { items: [] })
   })
 })

@@ -16,7 +16,7 @@ import { leaksOf } from '../fixtures/secrets.ts'
 import { placePlainIde } from '../fixtures/sessions/plain-ide.ts'
 
 const meOf = async (browser: PlainBrowser, address: string) =>
-  new ApiUser({ address, cookie: browser.cookie }).ask<{ user: string }>('GET', '/api/v1/me')
+  new ApiUser({ address, cookie: browser.cookie }).request<{ user: string }>('GET', '/api/v1/me')
 
 t.test('users sign in at an identity provider', async (t) => {
   const provider = await startIdentityProvider(t)
@@ -61,7 +61,7 @@ t.test('users sign in at an identity provider', async (t) => {
         body: { user: ann.name, role: 'administrator', signIn: { method: 'openid' } },
       })
       const user = new ApiUser({ address, cookie: browser.cookie })
-      t.match((await user.ask('GET', '/api/v1/limits')).body, { sessions: { most: 3 } })
+      t.match((await user.request('GET', '/api/v1/limits')).body, { sessions: { most: 3 } })
     }
     const other = await signIn(provider, two, 'bob')
     t.match(await meOf(other.browser, one), { body: { user: bob.name, role: 'user' } })
@@ -118,11 +118,11 @@ t.test('users sign in at an identity provider', async (t) => {
     const { browser } = await signIn(provider, one, 'bob')
     const user = new ApiUser({ address: one, cookie: browser.cookie })
     const { id } = await user.start('jupyterlab')
-    await user.ask('DELETE', `/api/v1/sessions/${id}?force=true`)
+    await user.request('DELETE', `/api/v1/sessions/${id}?force=true`)
     const other = await signIn(provider, one, 'cloud')
     t.match(other.result, { status: 204 }, 'the claims are enough to sign in')
     const cloud = new ApiUser({ address: one, cookie: other.browser.cookie })
-    const { body } = await cloud.ask<SessionAnswer>('POST', '/api/v1/sessions', {
+    const { body } = await cloud.request<SessionAnswer>('POST', '/api/v1/sessions', {
       ide: 'jupyterlab',
     })
     const failed = await cloud.untilState(body.id, 'Failed')
@@ -143,7 +143,7 @@ t.test('users sign in at an identity provider', async (t) => {
     t.match(await run(), { exitCode: 1, stderr: /sign in at their identity provider.*--user NAME/ })
     const { stdout } = await run('--user', bob.name)
     const user = await signInByLink(stdout)
-    t.match((await user.ask('GET', '/api/v1/me')).body, { user: bob.name })
+    t.match((await user.request('GET', '/api/v1/me')).body, { user: bob.name })
   })
 
   await t.test('the provider can refuse a user', async (t) => {
@@ -177,9 +177,9 @@ t.test('users sign in at an identity provider', async (t) => {
   await t.test('signing out ends the sign-in at the provider too', async (t) => {
     const { browser } = await signIn(provider, one, 'bob')
     const user = new ApiUser({ address: one, cookie: browser.cookie })
-    const { body } = await user.ask<{ signIn: { signOutUrl: string } }>('GET', '/api/v1/me')
-    t.equal((await user.ask('POST', '/api/v1/sign-out')).status, 204)
-    t.equal((await user.ask('GET', '/api/v1/me')).status, 401)
+    const { body } = await user.request<{ signIn: { signOutUrl: string } }>('GET', '/api/v1/me')
+    t.equal((await user.request('POST', '/api/v1/sign-out')).status, 204)
+    t.equal((await user.request('GET', '/api/v1/me')).status, 401)
     const left = await browser.fetch(one + body.signIn.signOutUrl)
     const page = new URL(left.headers.get('location') ?? '')
     t.equal(page.origin, provider.issuer)

@@ -59,7 +59,7 @@ t.test('users sign in with user name and password', async (t) => {
       cookie: '',
     })
     const me = async (account: typeof ann) =>
-      (await (await signInByPassword(address, account)).ask('GET', '/api/v1/me')).body
+      (await (await signInByPassword(address, account)).request('GET', '/api/v1/me')).body
     t.match(await me(ann), { user: ann.name, role: 'administrator', signIn: { method: 'pam' } })
     t.match(await me(bob), { user: bob.name, role: 'user' })
   })
@@ -68,7 +68,7 @@ t.test('users sign in with user name and password', async (t) => {
     const credentials = { user: dan.name, password: dan.password }
     const nobody = new ApiUser({ address, cookie: '' })
     const withCode = async (answer: string, at?: string) => {
-      const { body } = await nobody.ask<SignInPrompt>(
+      const { body } = await nobody.request<SignInPrompt>(
         'POST',
         `${PASSWORD}?prompts=true`,
         credentials,
@@ -130,7 +130,7 @@ t.test('users sign in with user name and password', async (t) => {
     const session = await user.start('jupyterlab')
     const path = `/api/v1/sessions/${session.id}`
     for (const whose of [bob.name, '*']) {
-      const { body } = await admin.ask<List>('GET', `/api/v1/sessions?user=${whose}`)
+      const { body } = await admin.request<List>('GET', `/api/v1/sessions?user=${whose}`)
       t.match(body.items, strictly([{ id: session.id, user: bob.name, state: 'Active' }]))
     }
     const printed = await user.fetch(`${session.url}api/run`, {
@@ -139,7 +139,7 @@ t.test('users sign in with user name and password', async (t) => {
     })
     const headers = { authorization: `Bearer ${await printed.text()}` }
     t.equal((await fetch(`${address}/api/v1/me`, { headers })).status, 200)
-    t.equal((await admin.ask('DELETE', `${path}?force=true`)).status, 202)
+    t.equal((await admin.request('DELETE', `${path}?force=true`)).status, 202)
     t.match(
       await auditEntries(admin, { action: 'admin', search: session.id }),
       strictly([{ user: bob.name, actor: ann.name, details: { operation: 'stopSession' } }]),
@@ -150,12 +150,12 @@ t.test('users sign in with user name and password', async (t) => {
   await t.test('a locked password stops new sign-ins only', async (t) => {
     await execa('usermod', ['--lock', bob.name])
     t.teardown(() => execa('usermod', ['--unlock', bob.name]))
-    t.equal((await user.ask('GET', '/api/v1/me')).status, 200)
+    t.equal((await user.request('GET', '/api/v1/me')).status, 200)
     t.equal((await tryPassword(address, { user: bob.name, password: bob.password })).status, 401)
   })
 
   await t.test('removal from the required group ends access within about a minute', async (t) => {
-    const made = await user.ask<{ token: string }>('POST', '/api/v1/tokens', {
+    const made = await user.request<{ token: string }>('POST', '/api/v1/tokens', {
       name: 'y',
       scopes: ['read'],
       expiresInDays: 1,
@@ -169,11 +169,11 @@ t.test('users sign in with user name and password', async (t) => {
     const began = performance.now()
     await Promise.all(streams.map((each) => each.text().catch(() => undefined)))
     t.comment(`the streams ended after ${Math.round((performance.now() - began) / 1000)} s`)
-    t.equal((await user.ask('GET', '/api/v1/me')).status, 401)
+    t.equal((await user.request('GET', '/api/v1/me')).status, 401)
     const byToken = await fetch(`${address}/api/v1/me`, { headers })
     t.match(await byToken.json(), { error: { code: 'ACCOUNT_REFUSED' } })
     t.match(await tryPassword(address, { user: bob.name, password: bob.password }), { status: 403 })
-    t.equal((await admin.ask('GET', '/api/v1/me')).status, 200, 'other users keep their access')
+    t.equal((await admin.request('GET', '/api/v1/me')).status, 200, 'other users keep their access')
   })
 
   await t.test(
@@ -241,7 +241,7 @@ t.test('users sign in through a reverse proxy', async (t) => {
     const tls = { 'x-forwarded-proto': 'https' }
     const { cookie } = await by(ann.name, '127.0.0.2', tls)
     t.match(cookie, /^__Host-atelier-/)
-    const { status } = await new ApiUser({ address, cookie }).ask('GET', '/api/v1/me')
+    const { status } = await new ApiUser({ address, cookie }).request('GET', '/api/v1/me')
     t.equal(status, 200)
   })
 
@@ -261,7 +261,7 @@ t.test('users sign in through a reverse proxy', async (t) => {
   })
 
   await t.test('the API returns the addresses for sign-in and sign-out', async (t) => {
-    const { body } = await new ApiUser({ address, cookie: '' }).ask('GET', '/api/v1/sign-in')
+    const { body } = await new ApiUser({ address, cookie: '' }).request('GET', '/api/v1/sign-in')
     t.strictSame(body, {
       method: 'proxied',
       signInUrl: 'https://sso.example.com/',

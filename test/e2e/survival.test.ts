@@ -70,7 +70,7 @@ t.test(
       t.equal(await same.run('print(os.getpid())'), pid)
       t.equal(await serversOf(atelier.directory), 1, 'the session runs once')
 
-      await again.ask('DELETE', `/api/v1/sessions/${session.id}`)
+      await again.request('DELETE', `/api/v1/sessions/${session.id}`)
       await again.untilState(session.id, 'Stopped')
       await until(async () => (await jobProcesses(atelier.directory)).length === 0)
     })
@@ -98,10 +98,10 @@ async function finish(
 ): Promise<string> {
   const body = { type: 'file', format: 'text', content: '' }
   const file = `${url}api/contents/finish-${tag}${process.pid}`
-  const { status } = await user.ask('PUT', file, body)
+  const { status } = await user.request('PUT', file, body)
   if (status !== 201) throw new Error(`PUT api/contents: ${status}`)
   const printed = await kernel.run('print(result)')
-  await user.ask('DELETE', file)
+  await user.request('DELETE', file)
   return printed
 }
 

@@ -125,7 +125,7 @@ async function expectLeftOut(t: Test, edits: readonly Edit[], names: readonly st
   })
   const found = await leftOutChanges(
     'jupyterlab',
-    { ask },
+    { send: ask },
     { url: `${PREFIX}/`, keepsOutput: false },
   )
   t.strictSame(found?.match(/\w+\.\w+/g)?.toSorted() ?? [], names.toSorted(), running.log())
@@ -135,7 +135,7 @@ async function expectLeftOut(t: Test, edits: readonly Edit[], names: readonly st
   // This session was started without the extension that keeps output.
   const wanting = await leftOutChanges(
     'jupyterlab',
-    { ask },
+    { send: ask },
     { url: `${PREFIX}/`, keepsOutput: true },
   )
   t.match(wanting, /kept output\.$/)

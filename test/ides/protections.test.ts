@@ -18,7 +18,7 @@ for (const [name, text, replacement, protection] of [
         const { status, body } = await running.ask('GET', path)
         return { status, body: edit(body), headers: {} }
       }
-      return missingProtections(name, { ask }, running.ide.keepsPrefix ? `${PREFIX}/` : '/')
+      return missingProtections(name, { send: ask }, running.ide.keepsPrefix ? `${PREFIX}/` : '/')
     }
     t.equal(await examine((body) => body), undefined)
     t.equal(await examine((body) => body.replaceAll(text, replacement)), lacks(protection))

@@ -35,7 +35,7 @@ const start = async (t: Test, ide: string) => {
   t.teardown(async () => {
     if (!t.passing()) await browser.showFailure(t.name)
     await page.close()
-    await user.ask('DELETE', `/api/v1/sessions/${session.id}?force=true`)
+    await user.request('DELETE', `/api/v1/sessions/${session.id}?force=true`)
   })
   return { session, page }
 }
@@ -44,8 +44,8 @@ const start = async (t: Test, ide: string) => {
 async function openNotebook(t: Test, page: Page, { url }: SessionAnswer, view: string) {
   const name = `${randomUUID()}.ipynb`
   const path = `${url}api/contents/${name}`
-  await user.ask('PUT', path, { type: 'notebook', content: NOTEBOOK })
-  t.teardown(() => user.ask('DELETE', path))
+  await user.request('PUT', path, { type: 'notebook', content: NOTEBOOK })
+  t.teardown(() => user.request('DELETE', path))
   await page.goto(`${user.address}${url}${view}/${name}`)
   await page.locator('.jp-Notebook:visible .jp-CodeCell .cm-content').first().click()
 }

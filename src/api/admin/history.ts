@@ -12,7 +12,7 @@ import type { Api } from '../api.ts'
 import { queryInteger, queryList, queryUser, readCursor, writeCursor } from '../request-fields.ts'
 import { HISTORY_CSV_HEAD, historyCsv } from './history-csv.ts'
 import { historyAnswer, historyJson, useAnswer, useJson } from './history-json.ts'
-import { requestedUsers, type Asking, isByRole } from '../others.ts'
+import { requestedUsers, type Caller, isByRole } from '../others.ts'
 import { withoutOutput } from '../../jobs/job-sentences.ts'
 
 export interface HistoryDeps {
@@ -103,7 +103,7 @@ export function historyRoutes(api: Api, { history }: HistoryDeps): void {
 }
 
 /** Returns the history as this reader may see it. */
-function shownTo(reader: Asking, history: Pick<HistoryStore, 'list'>): Pick<HistoryStore, 'list'> {
+function shownTo(reader: Caller, history: Pick<HistoryStore, 'list'>): Pick<HistoryStore, 'list'> {
   return {
     list: async (query) =>
       (await history.list(query)).map(({ entry, place }) => ({

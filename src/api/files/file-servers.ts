@@ -73,7 +73,7 @@ export class FileServers {
   }
 
   /** Returns the answer of a user's file server, checked with the schema. Throws its errors and LAUNCHER_UNAVAILABLE. */
-  async ask<S extends z.ZodType>(
+  async request<S extends z.ZodType>(
     user: string,
     schema: S,
     request: FileRequest,
@@ -84,7 +84,7 @@ export class FileServers {
     throw filesUnavailable(read.error)
   }
 
-  /** Sends a request to a user's file server, and returns the response when it begins. Throws like `ask`. */
+  /** Sends a request to a user's file server, and returns the response when it begins. Throws like `request`. */
   async open(user: string, request: FileRequest): Promise<Dispatcher.ResponseData> {
     await this.#deps.requireSameAccount(user)
     const server = await this.#serverOf(user, request.need ?? 'work')

@@ -17,7 +17,7 @@ import {
 import type { FileServers } from './file-servers.ts'
 
 export interface FileDeps {
-  readonly fileServers: Pick<FileServers, 'ask' | 'open'>
+  readonly fileServers: Pick<FileServers, 'request' | 'open'>
 }
 
 const MOST_ENTRIES = 2000
@@ -161,21 +161,24 @@ export function fileRoutes(api: Api, deps: FileDeps & AuditedDeps): void {
       descending: query.descending === 'true',
       hidden: query.hidden === 'true',
     }
-    const body = await fileServers.ask(user, folderAnswer, { operation: 'list', ask })
+    const body = await fileServers.request(user, folderAnswer, { operation: 'list', ask })
     return { status: 200, body }
   })
   api.add('files', createFolder, async ({ user, body: ask }) => {
     const request = { operation: 'create-folder', ask }
-    return { status: 201, body: await fileServers.ask(user, placeAnswer, request) }
+    return { status: 201, body: await fileServers.request(user, placeAnswer, request) }
   })
   api.add('files', renameFile, async ({ user, body: ask, ctx }) => {
-    const body = await fileServers.ask(user, placeAnswer, { operation: 'rename', ask })
+    const body = await fileServers.request(user, placeAnswer, { operation: 'rename', ask })
     const details = { paths: [ask.path], count: 1, to: body.path }
     recordRequest(deps, ctx, { action: 'file.moved', user, details })
     return { status: 200, body }
   })
-  api.add('read', listBin, async ({ user, query: ask }) => {
-    const items = await fileServers.ask(user, binAnswer.shape.items, { operation: 'bin', ask })
+  api.add('read', listBin, async ({ user, query }) => {
+    const items = await fileServers.request(user, binAnswer.shape.items, {
+      operation: 'bin',
+      ask: query,
+    })
     return { status: 200, body: { items } }
   })
   /** Runs an operation on several paths. With an `action`, it records the paths for which that worked. */
@@ -194,7 +197,7 @@ export function fileRoutes(api: Api, deps: FileDeps & AuditedDeps): void {
       })
     }
     const items = await fileServers
-      .ask(user, movedAnswer.shape.items, request)
+      .request(user, movedAnswer.shape.items, request)
       .catch((error: unknown) => {
         // The file server may have handled some paths before it failed.
         const { status, code } = asAtelierError(error)

@@ -157,19 +157,19 @@ export function transferRoutes(api: Api, deps: FileDeps & AuditedDeps): void {
       text: { type: pictureType(name) ?? FILE, content: whole(body, ctx) },
     }
   })
-  api.add('files', downloadFolder, async ({ user, query: ask, ctx }) => {
-    const { body } = await fileServers.open(user, { operation: 'archive', ask })
+  api.add('files', downloadFolder, async ({ user, query, ctx }) => {
+    const { body } = await fileServers.open(user, { operation: 'archive', ask: query })
     recordRequest(deps, ctx, {
       action: 'file.downloaded',
       user,
-      details: { ...ask, archive: true },
+      details: { ...query, archive: true },
     })
-    const headers = harmless(`${lastName(ask.path) || 'files'}.zip`)
+    const headers = harmless(`${lastName(query.path) || 'files'}.zip`)
     return { status: 200, headers, text: { type: 'application/zip', content: whole(body, ctx) } }
   })
   api.add('files', getUpload, async ({ user, params, query }) => {
     const request = { operation: 'upload-state', ask: { ...params, ...query } }
-    return { status: 200, body: await fileServers.ask(user, uploadAnswer, request) }
+    return { status: 200, body: await fileServers.request(user, uploadAnswer, request) }
   })
   api.add('files', uploadFile, async ({ user, params, query, ctx }) => {
     const { replace, modifiedAt, ...rest } = query
@@ -183,7 +183,7 @@ export function transferRoutes(api: Api, deps: FileDeps & AuditedDeps): void {
     const body = separateBody(ctx.req)
     try {
       const request = { operation: 'upload', ask, body }
-      const state = await fileServers.ask(user, uploadAnswer, request)
+      const state = await fileServers.request(user, uploadAnswer, request)
       const details = { path: state.path, bytes: query.size }
       if (state.path !== null) recordRequest(deps, ctx, { action: 'file.uploaded', user, details })
       return { status: 200, body: state }
@@ -193,7 +193,7 @@ export function transferRoutes(api: Api, deps: FileDeps & AuditedDeps): void {
   })
   api.add('files', cancelUpload, async ({ user, params, query }) => {
     const request = { operation: 'cancel-upload', ask: { ...params, ...query } }
-    await fileServers.ask(user, z.null(), request)
+    await fileServers.request(user, z.null(), request)
     return { status: 204 }
   })
 }

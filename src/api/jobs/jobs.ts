@@ -17,7 +17,7 @@ import {
 import { checkChoice, type ClusterChoiceDeps } from '../sessions/cluster-choices.ts'
 import { jobBody, stopBody } from './job-bodies.ts'
 import { jobAnswer, type JobExtras, jobJson } from './job-json.ts'
-import { requestedUsers, type Asking, isByRole } from '../others.ts'
+import { requestedUsers, type Caller, isByRole } from '../others.ts'
 import { stopJobFor } from '../stops.ts'
 import { jobFor } from './others-jobs.ts'
 import { withoutOutput } from '../../jobs/job-sentences.ts'
@@ -150,7 +150,7 @@ export function jobRoutes(api: Api, deps: JobDeps): void {
   })
 
   // The URL of a webhook can contain a secret, so only the owner sees it.
-  const shownTo = (reader: Asking, job: WorkbenchJob) => ({
+  const shownTo = (reader: Caller, job: WorkbenchJob) => ({
     ...jobJson(job, extras),
     webhook: job.user === reader.user ? job.webhook : null,
     ...(isByRole(reader, job) && {

@@ -1,6 +1,6 @@
 import type { Jobs } from '../../jobs/jobs.ts'
 import type { WorkbenchJob } from '../../jobs/workbench-job.ts'
-import { amongAll, type Asking } from '../others.ts'
+import { amongAll, type Caller } from '../others.ts'
 
 /**
  * Finds a job by id: the caller's own, or one of a user whom the caller reaches. Throws
@@ -8,8 +8,8 @@ import { amongAll, type Asking } from '../others.ts'
  */
 export async function jobFor(
   jobs: Pick<Jobs, 'getJob' | 'findJob'>,
-  asking: Asking,
+  caller: Caller,
   id: string,
 ): Promise<WorkbenchJob> {
-  return (await amongAll(asking, () => jobs.findJob(id))) ?? jobs.getJob(asking.user, id)
+  return (await amongAll(caller, () => jobs.findJob(id))) ?? jobs.getJob(caller.user, id)
 }

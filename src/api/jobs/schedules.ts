@@ -215,8 +215,8 @@ function detailsOf({ id, name, cron, timeZone, enabled, request }: Schedule) {
  */
 async function ownerOf(
   schedules: Pick<Schedules, 'findSchedule'>,
-  asking: SignedIn,
+  caller: SignedIn,
   id: string,
 ): Promise<string> {
-  return ((await amongAll(asking, () => schedules.findSchedule(id))) ?? asking).user
+  return ((await amongAll(caller, () => schedules.findSchedule(id))) ?? caller).user
 }

@@ -15,7 +15,7 @@ const CLOCKS_MS = 10_000
 interface DocumentDeps {
   readonly jobs: Pick<JobStore, 'get'>
   readonly schedules: Pick<ScheduleStore, 'get'>
-  readonly fileServers: Pick<FileServers, 'ask' | 'open'>
+  readonly fileServers: Pick<FileServers, 'request' | 'open'>
   readonly audit: Audit
 }
 
@@ -32,7 +32,7 @@ export function documentReader({
     const schedule = job.schedule === null ? undefined : await schedules.get(job.schedule)
     if (schedule && !schedule.request.notify?.documentTo?.includes(reader)) return 'removed reader'
     const entry = await findDocument(job, async (query) => {
-      const { entries } = await fileServers.ask(user, folderAnswer, {
+      const { entries } = await fileServers.request(user, folderAnswer, {
         operation: 'list',
         ask: { ...FIRST_PAGE, ...query },
       })

@@ -19,7 +19,7 @@ import { checkChoice, type ClusterChoiceDeps } from './cluster-choices.ts'
 import {
   amongAll,
   requestedUsers,
-  type Asking,
+  type Caller,
   isByRole,
   ofUsers,
   requireAdministrator,
@@ -169,7 +169,7 @@ export function sessionRoutes(api: Api, deps: SessionDeps): void {
     body: sessionJson(session, extras),
   })
   // A role reads the log with `getSessionLog`, which needs its own right and has an audit entry.
-  const shownTo = (reader: Asking, session: Session) => {
+  const shownTo = (reader: Caller, session: Session) => {
     const json = sessionJson(session, extras)
     if (!isByRole(reader, session)) return json
     return { ...json, logTail: null, ...(json.app && { app: { ...json.app, fields: {} } }) }

@@ -7,7 +7,7 @@ import { aboutMember } from '../../teams/reconcile-teams.ts'
 import type { Team, TeamRole } from '../../teams/team.ts'
 import type { Teams, TeamUser } from '../../teams/teams.ts'
 import type { Api } from '../api.ts'
-import { type Asking, reachOf, requireAdministrator } from '../others.ts'
+import { type Caller, reachOf, requireAdministrator } from '../others.ts'
 import { queryFlag } from '../request-fields.ts'
 import type { SignedIn } from '../sign-in/signed-in.ts'
 import { adoptionAnswer, adoptionJson, role, teamAnswer, teamJson } from './team-json.ts'
@@ -182,7 +182,7 @@ export function teamRoutes(api: Api, { teams, directory = '' }: TeamRouteDeps): 
   })
 }
 
-function userOf(asking: Asking): TeamUser {
-  const isAdministrator = reachOf(asking) !== undefined
-  return { name: asking.user, isAdministrator, usesPower: () => asking.usesPower?.(undefined) }
+function userOf(caller: Caller): TeamUser {
+  const isAdministrator = reachOf(caller) !== undefined
+  return { name: caller.user, isAdministrator, usesPower: () => caller.usesPower?.(undefined) }
 }

@@ -12,7 +12,7 @@ import { isFinal } from '../../sessions/session.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import { findGroups, nameService } from '../../system/accounts/accounts.ts'
 import type { Api } from '../api.ts'
-import { type Asking, reachedUsers, reachOf, type RoleDeps } from '../others.ts'
+import { type Caller, reachedUsers, reachOf, type RoleDeps } from '../others.ts'
 import { tokenJson } from '../sign-in/token-json.ts'
 import { userAnswer, userDetailsAnswer, type UserDetailsJson, userJson } from './user-json.ts'
 
@@ -76,7 +76,7 @@ const getUser = {
 export function userRoutes(api: Api, deps: UserDeps): void {
   const { users, userAdministration } = deps
   // The reason of a lock is a note for those who may lift it.
-  const shownTo = async (reader: Asking, user: User, how?: 'check') => {
+  const shownTo = async (reader: Caller, user: User, how?: 'check') => {
     const details = await detailsOf(user, deps, how)
     if (details.lock === null) return details
     const mayUnlock = await reachOf({ ...reader, right: 'lock' })?.has(user.name)

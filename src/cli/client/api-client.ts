@@ -65,7 +65,7 @@ export class ApiClient {
     body?: object,
     headers: Readonly<Record<string, string>> = {},
   ): Promise<unknown> {
-    const { response, text } = await this.#ask(method, path, { body, headers })
+    const { response, text } = await this.#requestWhole(method, path, { body, headers })
     if (!response.ok) throw this.#failure(response, text)
     return text === '' ? null : tryJson(text)
   }
@@ -94,12 +94,14 @@ export class ApiClient {
 
   /** Returns the response to a request for a page, without following a redirect. Throws if it does not arrive in time. */
   async page(path: string): Promise<{ status: number; location: string | null; text: string }> {
-    const { response, text } = await this.#ask('GET', path, { headers: { origin: this.address } })
+    const { response, text } = await this.#requestWhole('GET', path, {
+      headers: { origin: this.address },
+    })
     return { status: response.status, location: response.headers.get('location'), text }
   }
 
   /** Sends a request and reads its whole response in time. */
-  async #ask(
+  async #requestWhole(
     method: string,
     path: string,
     content: Pick<Content, 'body' | 'headers'>,
@@ -136,7 +138,7 @@ export class ApiClient {
 
   /** Signs in with the token of a one-time link. Returns a client for that user, which keeps its cookie only in memory. */
   async signIn(token: string): Promise<ApiClient> {
-    const { response, text } = await this.#ask('POST', SIGN_IN, { body: { token } })
+    const { response, text } = await this.#requestWhole('POST', SIGN_IN, { body: { token } })
     const cookie = response.headers.getSetCookie()[0]?.split(';')[0]
     const failure = response.ok ? undefined : failureBody.safeParse(tryJson(text))
     if (failure?.success) {

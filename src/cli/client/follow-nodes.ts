@@ -52,7 +52,7 @@ export async function followNodes(parts: NodeFollower): Promise<void> {
 }
 
 /** Returns all nodes. If none of the addresses answers, throws the error of the last one. */
-export async function askNodes(
+export async function fetchNodes(
   parts: Pick<NodeFollower, 'addresses' | 'token'>,
 ): Promise<readonly NodeFacts[]> {
   let problem: unknown

@@ -73,9 +73,9 @@ async function updateNginx(context: CliContext, options: UpstreamOptions): Promi
     const { watchUpstreams } = await import('../services/watch-upstreams.ts')
     return watchUpstreams(context, options, asked)
   }
-  const { askNodes } = await import('../client/follow-nodes.ts')
+  const { fetchNodes } = await import('../client/follow-nodes.ts')
   const { liveNodes, namedNodes } = await import('../../gateway/nginx.ts')
-  const all = await askNodes(asked)
+  const all = await fetchNodes(asked)
   const nodes = liveNodes(all, options.port)
   if (nodes.length === 0) {
     throw new CommandFailure(

@@ -7,7 +7,7 @@ import { connectJobs, type Options } from '../client/job-clients.ts'
 import { clusterText, jobText, maintenanceText, withWarnings } from './job-texts.ts'
 import { type OwnJob, OwnJobs } from '../client/own-jobs.ts'
 import { print, textTable } from '../print.ts'
-import { askPreview, programNotes, warningNotes } from './program-notes.ts'
+import { fetchPreview, programNotes, warningNotes } from './program-notes.ts'
 import { withoutMissing } from '../options/resource-flags.ts'
 import { isInSession } from '../client/connect.ts'
 import { readSentText } from './sent-text.ts'
@@ -51,7 +51,7 @@ export async function submitJob(
   if (job.maintenance) context.stderr.write(`${maintenanceText(job)}\n`)
   const ofSession = context.environment['ATELIER_PROGRAMS']
   if (ofSession !== undefined) {
-    const preview = await askPreview(clients.api, body)
+    const preview = await fetchPreview(clients.api, body)
     const notes = [
       ...programNotes(preview.items, parseUsedPrograms(ofSession, SESSION_MARK)),
       // A followed job prints its warnings itself.

@@ -13,7 +13,7 @@ const programsAnswer = z.object({
 type Preview = z.infer<typeof programsAnswer>
 
 /** Asks what a job will run. The answer is empty if the server cannot say. */
-export async function askPreview(api: Pick<ApiClient, 'request'>, job: object): Promise<Preview> {
+export async function fetchPreview(api: Pick<ApiClient, 'request'>, job: object): Promise<Preview> {
   try {
     return programsAnswer.parse(await api.request('POST', '/api/v1/job-choices/programs', job))
   } catch {

@@ -9,7 +9,7 @@ import { print, textTable } from '../print.ts'
 import { withoutMissing } from '../options/resource-flags.ts'
 import type { UserOption } from '../options/user-option.ts'
 import { withWarnings } from './job-texts.ts'
-import { askPreview, warningNotes } from './program-notes.ts'
+import { fetchPreview, warningNotes } from './program-notes.ts'
 import {
   jobBodyOf,
   jobFieldsOf,
@@ -49,7 +49,7 @@ export async function createSchedule(
   const client = await connect(context, options)
   const schedules = new OwnSchedules({ client: client.waitingUpTo(SUBMIT_MS) })
   const schedule = await schedules.create(body)
-  for (const note of warningNotes(await askPreview(client, request), options.kernel))
+  for (const note of warningNotes(await fetchPreview(client, request), options.kernel))
     context.stderr.write(`atelier: ${note}\n`)
   print(context, options, { text: line(schedule), json: schedule })
   await warnOfEnd(context, schedules)

@@ -71,7 +71,7 @@ export function ownReferrer({ referer, host }: IncomingHttpHeaders): URL | undef
  * Returns the ids of the sessions to ask for a file of this user: that of the requesting page, then the newest ones.
  * Workers and style sheets do not name their page.
  */
-export function sessionsToAsk(
+export function sourceSessions(
   sessions: readonly Pick<Session, 'id' | 'user' | 'state' | 'stateAt'>[],
   user: string,
   headers: IncomingHttpHeaders,

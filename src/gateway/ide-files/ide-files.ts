@@ -21,7 +21,7 @@ import {
   parseFileAddress,
   sessionAddress,
   sessionOfPath,
-  sessionsToAsk,
+  sourceSessions,
 } from './addresses.ts'
 import { changeHead, ownHead } from './session-answers.ts'
 
@@ -91,7 +91,7 @@ export class IdeFiles implements DataPlane {
     if (ide !== undefined) return this.#listStart(ctx, ide)
     const address = parseFileAddress(ctx.url)
     if (address === undefined || isOpenedFromOutside(ctx.req)) throw new AtelierError('NOT_FOUND')
-    if (address.owner !== undefined) return this.#askSession(ctx, address)
+    if (address.owner !== undefined) return this.#requestFromSession(ctx, address)
     if (await this.#sendShared(ctx, address)) return
     if (this.#deps.shared.isAbsent(address.id, decoded(address.path))) {
       throw new AtelierError('NOT_FOUND')
@@ -131,11 +131,11 @@ export class IdeFiles implements DataPlane {
     return true
   }
 
-  async #askSession(ctx: Context, address: FileAddress): Promise<void> {
+  async #requestFromSession(ctx: Context, address: FileAddress): Promise<void> {
     const { sessions, proxy } = this.#deps
     const user = await this.#userOf(ctx)
     if (address.owner !== ownPrefix(user)) throw new AtelierError('NOT_FOUND')
-    const [first, second] = sessionsToAsk(sessions.all(), user, ctx.headers).slice(address.tried)
+    const [first, second] = sourceSessions(sessions.all(), user, ctx.headers).slice(address.tried)
     if (first === undefined) throw new AtelierError('NOT_FOUND')
     const next = second && ownAddress({ ...address, tried: address.tried + 1 }, user)
     ctx.respond = false

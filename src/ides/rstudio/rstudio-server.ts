@@ -1,7 +1,7 @@
 import { access, constants, realpath, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { Program } from '../ide.ts'
-import { askProgram, type SystemPrograms, usableByAll } from '../system-programs.ts'
+import { readProgramOutput, type SystemPrograms, usableByAll } from '../system-programs.ts'
 
 /** An RStudio Server that can run sessions. */
 export interface RServer {
@@ -114,5 +114,5 @@ async function rsessionBeside(file: string): Promise<string | null> {
 }
 
 async function askOptions(file: string): Promise<ReadonlySet<string>> {
-  return optionsIn(await askProgram(file, '--help'))
+  return optionsIn(await readProgramOutput(file, '--help'))
 }

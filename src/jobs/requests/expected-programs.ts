@@ -51,7 +51,7 @@ export async function expectedPrograms(
   if (script === null || cluster !== null || options?.image != null)
     return { items: [], warnings: [] }
   const versions = await deps.versions.choose(user, 'vscode', request)
-  const output = await askAccount(deps, user, request, versions)
+  const output = await readAccountEnvironment(deps, user, request, versions)
   const items = parseUsedPrograms(output, PROGRAM_MARK).filter(
     ({ language }) => (kind !== 'r' && kind !== 'python') || kind === language,
   )
@@ -68,7 +68,7 @@ export async function expectedPrograms(
 }
 
 /** Returns what print-environment.sh prints for a request. */
-export function askAccount(
+export function readAccountEnvironment(
   { runAs, ides }: EnvironmentDeps,
   user: string,
   request: JobRequest,

@@ -2,7 +2,7 @@ import { AtelierError } from '../../errors.ts'
 import { DEFAULT_ID } from '../../ides/environments/language-version.ts'
 import { parseUsedPrograms } from '../../ides/environments/used-programs.ts'
 import {
-  askAccount,
+  readAccountEnvironment,
   type EnvironmentDeps,
   folderOf,
   PROGRAM_MARK,
@@ -23,7 +23,7 @@ export function environmentKeeper(deps: EnvironmentDeps): KeepEnvironment {
     const keepsPython = python === null && request.kind !== 'r'
     const keepsR = request.r === null && request.kind !== 'python'
     if (request.script === null || !(keepsPython || keepsR)) return request
-    const output = await askAccount(deps, user, request, {})
+    const output = await readAccountEnvironment(deps, user, request, {})
     const path = /^atelier-environment (\/\P{Cc}{1,4096})?$/mu.exec(output)
     if (path !== null) {
       const r = keepsR ? await projectR(deps, user, output) : request.r

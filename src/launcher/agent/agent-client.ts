@@ -98,7 +98,7 @@ export async function findAgent(
 }
 
 /** Asks an agent about its session. Throws like `connectToAgent`, or a ZodError or SyntaxError for an invalid answer. */
-export async function askAgent<Q extends Question>(
+export async function queryAgent<Q extends Question>(
   place: AgentPlace,
   key: Buffer,
   question: Q,

@@ -74,7 +74,7 @@ export class Bench {
   async bootstrapped(place: string): Promise<Conversation> {
     const plugin = this.started(place)
     const question = { messageType: REQUEST.bootstrap, version: API_VERSION }
-    const answer = await plugin.ask(question, 'the bootstrap request')
+    const answer = await plugin.request(question, 'the bootstrap request')
     const said = JSON.stringify(answer)
     expect(
       answer.messageType === RESPONSE.bootstrap,
@@ -116,7 +116,7 @@ export class Bench {
   async #startAndFindForm(): Promise<Conversation> {
     const { plugin, form } = await startWithOutputForm({
       start: () => this.bootstrapped('shared'),
-      responds: (each, request) => each.ask(request, 'a trial').then(Boolean, () => false),
+      responds: (each, request) => each.request(request, 'a trial').then(Boolean, () => false),
       kill: async (each) => {
         await each.kill()
         // Its missing response is no fault.

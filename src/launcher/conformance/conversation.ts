@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { encodeFrame, FrameDecoder } from '../service/frames.ts'
 import { type OutputForm, outputTypeIn } from '../service/output-form.ts'
 import { OUTPUT_TYPES } from '../service/protocol.ts'
-import { message, type Message, type Question } from './message.ts'
+import { message, type Message, type ConformanceRequest } from './message.ts'
 import type { RunningPlugin } from './running-plugin.ts'
 import { CheckFailure } from './verdict.ts'
 
@@ -15,7 +15,7 @@ export class Conversation {
   /** All messages from the plugin, in order. */
   readonly said: Message[] = []
   /** All requests by id. */
-  readonly requests = new Map<number, Question>()
+  readonly requests = new Map<number, ConformanceRequest>()
   /** How the plugin reads `outputType`. The checks use numbers. */
   outputForm: OutputForm = 'numbers'
   readonly #plugin: RunningPlugin
@@ -49,21 +49,21 @@ export class Conversation {
   }
 
   /** Sends a request and returns its id. */
-  send(question: Question): number {
+  send(question: ConformanceRequest): number {
     const { requestId, frame } = this.prepare(question)
     this.sendBytes(frame)
     return requestId
   }
 
   /** Encodes a request without sending it. */
-  prepare(question: Question): { readonly requestId: number; readonly frame: Buffer } {
+  prepare(question: ConformanceRequest): { readonly requestId: number; readonly frame: Buffer } {
     const requestId = this.#nextId++
     this.requests.set(requestId, question)
     return { requestId, frame: this.#encode(requestId, question) }
   }
 
   /** Sends a request with an existing id, for example to close a stream. */
-  sendAs(requestId: number, question: Question): void {
+  sendAs(requestId: number, question: ConformanceRequest): void {
     this.sendBytes(this.#encode(requestId, question))
   }
 
@@ -78,7 +78,7 @@ export class Conversation {
   }
 
   /** Sends a request and returns the first response. Throws CheckFailure after the timeout. */
-  async ask(question: Question, what: string): Promise<Message> {
+  async request(question: ConformanceRequest, what: string): Promise<Message> {
     const requestId = this.send(question)
     return this.until(() => this.answers(requestId)[0], `a response to ${what}`)
   }
@@ -136,7 +136,7 @@ export class Conversation {
     await this.#plugin.ended
   }
 
-  #encode(requestId: number, question: Question): Buffer {
+  #encode(requestId: number, question: ConformanceRequest): Buffer {
     const type = OUTPUT_TYPES[Number(question['outputType'])]
     const output = type && { outputType: outputTypeIn(this.outputForm, type) }
     return encodeFrame({ ...question, ...output, requestId })

@@ -5,7 +5,7 @@ import { REQUEST } from '../service/protocol.ts'
 import { controlAnswer, jobsAnswer, type ReportedJob } from './answers.ts'
 import type { Bench } from './bench.ts'
 import type { Conversation } from './conversation.ts'
-import { answerOf, errorIn, type Message, type Question } from './message.ts'
+import { answerOf, errorIn, type Message, type ConformanceRequest } from './message.ts'
 import { CheckFailure, expect } from './verdict.ts'
 
 /** The time between two requests for the state of a job, in ms. */
@@ -24,7 +24,7 @@ export class Jobs {
   }
 
   /** Returns the request that submits a job for /bin/sh. `more` contains additional fields of the job. */
-  submission(script: string, more: object = {}): Question {
+  submission(script: string, more: object = {}): ConformanceRequest {
     const { user, mark, pluginName, image } = this.#deps.bench
     const job = {
       user,
@@ -43,7 +43,7 @@ export class Jobs {
 
   /** Submits a job for /bin/sh. Throws CheckFailure unless the response has exactly one job. */
   async submit(script: string, more: object = {}): Promise<ReportedJob> {
-    const answer = await this.#deps.plugin.ask(this.submission(script, more), 'a submission')
+    const answer = await this.#deps.plugin.request(this.submission(script, more), 'a submission')
     return this.accepted(answer)
   }
 
@@ -78,7 +78,7 @@ export class Jobs {
   }
 
   async get(id: string): Promise<ReportedJob> {
-    const answer = await this.ask(REQUEST.get, id)
+    const answer = await this.request(REQUEST.get, id)
     const { jobs } = answerOf(answer, jobsAnswer, 'the state of a job')
     const [job] = jobs
     expect(job !== undefined, `The response to a request for the job ${id} contains no job.`)
@@ -122,18 +122,18 @@ export class Jobs {
   }
 
   async tryControl(id: string, operation: JobOperation): Promise<Message> {
-    return this.ask(REQUEST.control, id, { operation: JOB_OPERATIONS.indexOf(operation) })
+    return this.request(REQUEST.control, id, { operation: JOB_OPERATIONS.indexOf(operation) })
   }
 
   /** Returns a request about a job. */
-  about(messageType: number, jobId: string, more: object = {}): Question {
+  about(messageType: number, jobId: string, more: object = {}): ConformanceRequest {
     return { messageType, ...this.#asUser, jobId, encodedJobId: jobId, ...more }
   }
 
   /** Sends a request about a job and returns the first response. */
-  async ask(messageType: number, jobId: string, more: object = {}): Promise<Message> {
+  async request(messageType: number, jobId: string, more: object = {}): Promise<Message> {
     const what = `request ${messageType} about ${jobId === '*' ? 'all jobs' : 'a job'}`
-    return this.#deps.plugin.ask(this.about(messageType, jobId, more), what)
+    return this.#deps.plugin.request(this.about(messageType, jobId, more), what)
   }
 
   /** Kills the submitted jobs that are still running, if the plugin supports it. */

@@ -16,7 +16,7 @@ export const message = z.looseObject({
 export type Message = z.infer<typeof message>
 
 /** A request without its id. */
-export interface Question {
+export interface ConformanceRequest {
   readonly messageType: number
   readonly [field: string]: unknown
 }

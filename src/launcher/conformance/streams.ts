@@ -3,7 +3,7 @@ import type { z } from 'zod'
 import { outputAnswer, statusAnswer, usageAnswer } from './answers.ts'
 import type { Conversation } from './conversation.ts'
 import type { Jobs } from './jobs.ts'
-import { answerOf, type Message, type Question } from './message.ts'
+import { answerOf, type Message, type ConformanceRequest } from './message.ts'
 import { expect } from './verdict.ts'
 
 class AnswerStream<S extends z.ZodType> {
@@ -11,7 +11,12 @@ class AnswerStream<S extends z.ZodType> {
   readonly #deps
 
   /** Sends the request. */
-  constructor(deps: { plugin: Conversation; question: Question; schema: S; what: string }) {
+  constructor(deps: {
+    plugin: Conversation
+    question: ConformanceRequest
+    schema: S
+    what: string
+  }) {
     this.#deps = deps
     this.requestId = deps.plugin.send({ ...deps.question, cancel: false })
   }

@@ -24,7 +24,7 @@ import type {
 import { clusterInfo, type ClusterInfo, jobPort, type LoadBalancerNode } from './job-schemas.ts'
 import type { FoundJobs } from './launcher-jobs.ts'
 import type { LauncherMetrics, LauncherStatus } from './launcher-status.ts'
-import { type Ask, LauncherHttp, type LauncherPlace } from './launcher-http.ts'
+import { type LauncherRequestOptions, LauncherHttp, type LauncherPlace } from './launcher-http.ts'
 import type {
   Launcher,
   LauncherClusters,
@@ -224,7 +224,7 @@ export class LauncherClient implements Launcher, LauncherClusters {
   async #json<S extends z.ZodType>(
     path: string,
     schema: S,
-    ask: Omit<Ask, 'user'>,
+    ask: Omit<LauncherRequestOptions, 'user'>,
   ): Promise<z.output<S>> {
     return (await this.#http.json(path, schema, { user: this.#user, ...ask })).value
   }

@@ -8,7 +8,7 @@ import type { User } from './job.ts'
 import { fromLines } from './live-stream.ts'
 
 /** The parameters of a request to the Launcher, except its path. */
-export interface Ask {
+export interface LauncherRequestOptions {
   readonly user: User
   readonly method?: 'GET' | 'POST' | 'PUT'
   /** The body, sent as JSON. */
@@ -69,14 +69,14 @@ export class LauncherHttp {
     await this.#agent.destroy()
   }
 
-  async text(path: string, ask: Ask): Promise<string> {
+  async text(path: string, ask: LauncherRequestOptions): Promise<string> {
     return (await this.#response(path, ask)).text
   }
 
   async json<S extends z.ZodType>(
     path: string,
     schema: S,
-    ask: Ask,
+    ask: LauncherRequestOptions,
   ): Promise<{ readonly value: z.output<S>; readonly header: (name: string) => string }> {
     const { text, headers } = await this.#response(path, ask)
     return {
@@ -89,7 +89,7 @@ export class LauncherHttp {
   async *lines<S extends z.ZodType>(
     path: string,
     schema: S,
-    { signal, ...ask }: Ask & { readonly signal: AbortSignal },
+    { signal, ...ask }: LauncherRequestOptions & { readonly signal: AbortSignal },
   ): AsyncGenerator<z.output<S>> {
     try {
       const { body } = await this.#successful(path, ask, signal)
@@ -99,7 +99,7 @@ export class LauncherHttp {
     }
   }
 
-  async #response(path: string, ask: Ask) {
+  async #response(path: string, ask: LauncherRequestOptions) {
     const askedAt = performance.now()
     const timeout = AbortSignal.timeout(ask.limit ?? this.#requestLimit)
     try {
@@ -118,7 +118,11 @@ export class LauncherHttp {
   }
 
   /** Returns a successful response. Otherwise throws the error from the Launcher. */
-  async #successful(path: string, ask: Ask, signal: AbortSignal): Promise<Dispatcher.ResponseData> {
+  async #successful(
+    path: string,
+    ask: LauncherRequestOptions,
+    signal: AbortSignal,
+  ): Promise<Dispatcher.ResponseData> {
     const answer = await this.#sendWithKey(path, ask, signal)
     if (answer.statusCode < 400) return answer
     const { error } = failure.parse(await answer.body.json())
@@ -128,7 +132,7 @@ export class LauncherHttp {
   /** Sends a request with the key. If the Launcher refuses the key, it reads the file again, because the key may be new. */
   async #sendWithKey(
     path: string,
-    ask: Ask,
+    ask: LauncherRequestOptions,
     signal: AbortSignal,
   ): Promise<Dispatcher.ResponseData> {
     const { header } = this.#key
@@ -145,7 +149,7 @@ export class LauncherHttp {
 
   #send(
     path: string,
-    { user, method = 'GET', body, headers }: Ask,
+    { user, method = 'GET', body, headers }: LauncherRequestOptions,
     { key, signal }: { key: string; signal: AbortSignal },
   ): Promise<Dispatcher.ResponseData> {
     const all = { ...headers, [KEY_HEADER]: key, [USER_HEADER]: encodeURIComponent(user) }

@@ -81,7 +81,7 @@ export class PluginConnection {
     schema: S,
     timeout: number,
   ): Promise<z.output<S>> {
-    return this.#ask({ messageType: REQUEST.bootstrap, version }, schema, { timeout, id: 0 })
+    return this.#request({ messageType: REQUEST.bootstrap, version }, schema, { timeout, id: 0 })
   }
 
   /**
@@ -93,7 +93,7 @@ export class PluginConnection {
     schema: S,
     timeout: number,
   ): Promise<z.output<S>> {
-    return this.#ask(fields, schema, { timeout, id: this.#nextId++ })
+    return this.#request(fields, schema, { timeout, id: this.#nextId++ })
   }
 
   /**
@@ -141,7 +141,7 @@ export class PluginConnection {
     this.#waiters.clear()
   }
 
-  #ask<S extends z.ZodType>(
+  #request<S extends z.ZodType>(
     fields: PluginRequest,
     schema: S,
     { timeout, id }: { timeout: number; id: number },

@@ -54,26 +54,26 @@ export class PeerClient {
   }
 
   async get(peer: PeerAddress, path: string, signal: AbortSignal): Promise<unknown> {
-    const body = await this.#ask(peer, path, signal)
+    const body = await this.#request(peer, path, signal)
     return body.json()
   }
 
   /** Returns the response body unchanged. */
   async bytes(peer: PeerAddress, path: string, signal: AbortSignal): Promise<Buffer> {
-    const body = await this.#ask(peer, path, signal)
+    const body = await this.#request(peer, path, signal)
     return Buffer.from(await body.arrayBuffer())
   }
 
   /** Yields the JSON lines of a streamed response until it ends or `signal` is aborted. */
   async *lines(peer: PeerAddress, path: string, signal: AbortSignal): AsyncGenerator<unknown> {
-    yield* fromLines(await this.#ask(peer, path, signal))
+    yield* fromLines(await this.#request(peer, path, signal))
   }
 
   async close(): Promise<void> {
     await this.#agent.destroy()
   }
 
-  async #ask({ name, url }: PeerAddress, path: string, signal: AbortSignal) {
+  async #request({ name, url }: PeerAddress, path: string, signal: AbortSignal) {
     const hop = this.#hops.seal(
       { method: 'GET', url: path },
       { session: '-', to: name, client: NO_CLIENT },

@@ -42,7 +42,7 @@ interface ExternalSessionJobsDeps {
   readonly launcher: Pick<Launcher, 'submit' | 'network'> &
     Pick<LauncherClusters, 'find' | 'get' | 'control'>
   readonly agents: Pick<SessionAgents, 'find'>
-  readonly heartbeats: Pick<Heartbeats, 'of' | 'askNow'>
+  readonly heartbeats: Pick<Heartbeats, 'of' | 'probeNow'>
   readonly store: Pick<SessionStore, 'some'>
   readonly keyOf: (session: Session) => Buffer
   /** Returns the addresses of the API for the command `atelier` on other hosts, preferred one first. */
@@ -173,7 +173,7 @@ export class ExternalSessionJobs {
     const end = this.#ends.get(key) ?? now
     this.#ends.set(key, end)
     if (beat !== undefined && beat.at >= end) return answer
-    void heartbeats.askNow(session)
+    void heartbeats.probeNow(session)
     return undefined
   }
 }

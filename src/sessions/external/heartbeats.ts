@@ -38,7 +38,7 @@ export class Heartbeats implements Task {
   readonly period = 5000
   readonly #deps: HeartbeatsDeps
   readonly #beats = new Map<string, Heartbeat>()
-  readonly #asking = new Map<string, Promise<void>>()
+  readonly #probes = new Map<string, Promise<void>>()
 
   constructor(deps: HeartbeatsDeps) {
     this.#deps = deps
@@ -53,7 +53,7 @@ export class Heartbeats implements Task {
     const apart = Math.min(APART_MS, this.period / 2 / sessions.length)
     const asked = sessions.map(async (session, place) => {
       await delay(place * apart, undefined, { signal })
-      await this.#ask(session)
+      await this.#probe(session)
     })
     await Promise.all(asked)
   }
@@ -64,17 +64,17 @@ export class Heartbeats implements Task {
   }
 
   /** Asks the agent of a session now, and reports the answer as news. */
-  async askNow(session: Session): Promise<void> {
-    await this.#ask(session)
+  async probeNow(session: Session): Promise<void> {
+    await this.#probe(session)
     this.#deps.news(session)
   }
 
-  #ask(session: Session): Promise<void> {
+  #probe(session: Session): Promise<void> {
     const key = runKey(session)
-    const asking = this.#asking.get(key)
+    const asking = this.#probes.get(key)
     if (asking !== undefined) return asking
-    const asked = this.#hear(session, key).finally(() => this.#asking.delete(key))
-    this.#asking.set(key, asked)
+    const asked = this.#hear(session, key).finally(() => this.#probes.delete(key))
+    this.#probes.set(key, asked)
     return asked
   }
 

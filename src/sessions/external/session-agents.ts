@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 import { AtelierError, systemCode } from '../../errors.ts'
-import { askAgent, connectToAgent, findAgent } from '../../launcher/agent/agent-client.ts'
+import { queryAgent, connectToAgent, findAgent } from '../../launcher/agent/agent-client.ts'
 import { agentPorts } from '../../launcher/agent/agent-protocol.ts'
 import type { JobNetwork, JobPort, JobUsage } from '../../launcher/service/job.ts'
 import { appUnreachable, type SessionPorts } from '../web-apps/session-ports.ts'
@@ -50,13 +50,13 @@ export class SessionAgents {
 
   /** Measures the session. Throws if its agent does not respond. */
   async usage(session: AgentOwner): Promise<Omit<JobUsage, 'id'>> {
-    return askAgent(placeOf(session), this.#keyOf(session), '/usage')
+    return queryAgent(placeOf(session), this.#keyOf(session), '/usage')
   }
 
   /** Returns the ports on which processes of the session listen. Throws IDE_UNREACHABLE. */
   async ports(session: AgentOwner): Promise<readonly JobPort[]> {
     try {
-      return await askAgent(placeOf(session), this.#keyOf(session), '/ports')
+      return await queryAgent(placeOf(session), this.#keyOf(session), '/ports')
     } catch (cause) {
       throw new AtelierError('IDE_UNREACHABLE', undefined, { cause })
     }

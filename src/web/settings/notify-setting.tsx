@@ -1,7 +1,7 @@
 import { Alert, Text } from '@mantine/core'
 import { IconBellOff } from '@tabler/icons-react'
 import { useState, type ReactNode } from 'react'
-import { askForNotifications, type NotifyAnswer } from '../live/browser-notifications.ts'
+import { requestNotifications, type NotifyAnswer } from '../live/browser-notifications.ts'
 import { SwitchSetting } from './switch-setting.tsx'
 import { useSettings } from './use-settings.ts'
 
@@ -18,7 +18,7 @@ export function NotifySetting(): ReactNode {
   const [{ notify }, change] = useSettings()
   const [answer, setAnswer] = useState<NotifyAnswer>('granted')
   const turn = async (on: boolean): Promise<void> => {
-    const given = on ? await askForNotifications(window) : 'granted'
+    const given = on ? await requestNotifications(window) : 'granted'
     setAnswer(given)
     change({ notify: on && given === 'granted' })
   }

@@ -31,7 +31,7 @@ interface TestFiles {
   ) => Promise<readonly Moved[]>
   readonly bin: (near?: string) => Promise<readonly BinEntry[]>
   readonly upload: (part: UploadPart, body: string | Buffer | Readable) => Promise<UploadState>
-  readonly ask: <T>(operation: string, ask: object) => Promise<T>
+  readonly request: <T>(operation: string, ask: object) => Promise<T>
   readonly open: FileServers['open']
   readonly servers: FileServers
   /** How many servers the Launcher has started. */
@@ -84,7 +84,7 @@ export async function testFiles(t: Test): Promise<TestFiles> {
     await rm(root, { recursive: true, force: true })
   })
   const ask = async <T>(operation: string, wanted: object, body?: Readable): Promise<T> =>
-    (await servers.ask('ada', z.unknown(), {
+    (await servers.request('ada', z.unknown(), {
       operation,
       ask: wanted,
       ...(body !== undefined && { body }),
@@ -92,7 +92,7 @@ export async function testFiles(t: Test): Promise<TestFiles> {
   return {
     home,
     servers,
-    ask: (operation, wanted) => ask(operation, wanted),
+    request: (operation, wanted) => ask(operation, wanted),
     open: (user, request) => servers.open(user, request),
     list: (path, more) =>
       ask('list', {

@@ -63,7 +63,7 @@ t.test('lists a large folder in pages, in the wanted order', async (t) => {
 })
 
 t.test('every name that Linux allows can be opened, renamed and removed', async (t) => {
-  const { home, list, ask, move } = await testFiles(t)
+  const { home, list, request, move } = await testFiles(t)
   const names = [
     '-rf',
     '$(reboot)',
@@ -89,7 +89,7 @@ t.test('every name that Linux allows can be opened, renamed and removed', async 
     within,
     strictly({ path: folder?.path, parent: home, entries: [{ name: '\ufffd', size: 6 }] }),
   )
-  const renamed = await ask('rename', { path: within.entries[0]?.path, name: 'plain' })
+  const renamed = await request('rename', { path: within.entries[0]?.path, name: 'plain' })
   t.match(renamed, { name: 'plain', path: /^base64:/ })
   const removed = await move(
     'remove',
@@ -118,12 +118,12 @@ t.test('reports why a folder cannot be listed', async (t) => {
 })
 
 t.test('a rename or a new folder never replaces anything', async (t) => {
-  const { home, ask } = await testFiles(t)
+  const { home, request } = await testFiles(t)
   writeFileSync(join(home, 'a'), 'a')
   writeFileSync(join(home, 'b'), 'b')
   mkdirSync(join(home, 'empty'))
   mkdirSync(join(home, 'folder'))
-  const rename = (path: string, name: string) => ask('rename', { path: join(home, path), name })
+  const rename = (path: string, name: string) => request('rename', { path: join(home, path), name })
   await t.rejects(rename('a', 'b'), { code: 'FILE_EXISTS' })
   await t.rejects(rename('folder', 'empty'), { code: 'FILE_EXISTS' })
   await t.rejects(rename('none', 'c'), { code: 'FILE_NOT_FOUND' })
@@ -132,14 +132,16 @@ t.test('a rename or a new folder never replaces anything', async (t) => {
   }
   await rename('a', 'A')
   t.equal(readFileSync(join(home, 'A'), 'utf8'), 'a')
-  await ask('create-folder', { folder: home, name: 'new/deep' })
+  await request('create-folder', { folder: home, name: 'new/deep' })
   t.ok(existsSync(join(home, 'new/deep')))
-  await t.rejects(ask('create-folder', { folder: home, name: 'new/deep' }), { code: 'FILE_EXISTS' })
+  await t.rejects(request('create-folder', { folder: home, name: 'new/deep' }), {
+    code: 'FILE_EXISTS',
+  })
 })
 
 t.test('a new folder is refused where the system allows none', async (t) => {
-  const { ask } = await testFiles(t)
-  await t.rejects(ask('create-folder', { folder: '/proc', name: 'a/b' }), {
+  const { request } = await testFiles(t)
+  await t.rejects(request('create-folder', { folder: '/proc', name: 'a/b' }), {
     code: 'FILE_NOT_FOUND',
   })
 })

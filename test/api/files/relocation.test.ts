@@ -33,7 +33,7 @@ async function homeWith(t: Test, contents: Readonly<Record<string, string>>) {
     (operation: string) =>
     async (names: string[], folder: string, ifExists: Relocation['ifExists'] = 'refuse') => {
       const ask = { paths: names.map(at), folder: at(folder), ifExists }
-      const items = await files.ask<Moved[]>(operation, ask)
+      const items = await files.request<Moved[]>(operation, ask)
       return items.map(({ newPath, code }) => code ?? newPath?.slice(files.home.length + 1))
     }
   const read = (name: string) => readFileSync(at(name), 'utf8')

@@ -17,8 +17,8 @@ t.test('a file server runs scripts in the home, and returns only standard output
 })
 
 t.test('a file server that lacks an operation is reported as outdated', async (t) => {
-  const { ask } = await testFiles(t)
-  await t.rejects(ask('of-a-later-release', {}), { message: /programs of an older Atelier/ })
+  const { request } = await testFiles(t)
+  await t.rejects(request('of-a-later-release', {}), { message: /programs of an older Atelier/ })
 })
 
 t.test('a script that prints without end is killed with its processes', async (t) => {

@@ -49,7 +49,7 @@ t.test('an upload in parts appears under its name only when it is complete', asy
 })
 
 t.test('an upload continues after its connection or its server is gone', async (t) => {
-  const { home, upload, ask, kill } = await testFiles(t)
+  const { home, upload, request, kill } = await testFiles(t)
   const data = Buffer.alloc(20 * MIB, 'atelier')
   const part = { id: 'abcdefgh', folder: home, name: 'large', size: data.length, replace: false }
   const partial = join(home, '.atelier-upload-abcdefgh')
@@ -57,13 +57,13 @@ t.test('an upload continues after its connection or its server is gone', async (
   const broken = upload({ ...part, offset: 0 }, body).catch(() => 'broken')
   body.write(data.subarray(0, 9 * MIB))
   await until(() => existsSync(partial) && statSync(partial).size === 9 * MIB)
-  const state = await ask<{ offset: number }>('upload-state', part)
+  const state = await request<{ offset: number }>('upload-state', part)
   t.equal(state.offset, 9 * MIB, 'nothing is sent again')
   t.equal(await broken, 'broken')
   await upload({ ...part, offset: state.offset }, data.subarray(state.offset, 18 * MIB))
   kill()
   const { offset } = await until(() =>
-    ask<{ offset: number }>('upload-state', part).catch(() => undefined),
+    request<{ offset: number }>('upload-state', part).catch(() => undefined),
   )
   t.equal(
     offset,
@@ -77,13 +77,13 @@ t.test('an upload continues after its connection or its server is gone', async (
 t.test(
   'a cancelled upload leaves nothing, and an abandoned one is removed after a week',
   async (t) => {
-    const { home, upload, ask } = await testFiles(t)
+    const { home, upload, request } = await testFiles(t)
     const part = { id: 'abcdefgh', folder: home, name: 'x', size: 9, offset: 0, replace: false }
     writeFileSync(join(home, '.atelier-upload-old'), '')
     utimesSync(join(home, '.atelier-upload-old'), 1, 1)
     await upload(part, 'some')
     t.strictSame(readdirSync(home), ['.atelier-upload-abcdefgh'])
-    await ask('cancel-upload', part)
+    await request('cancel-upload', part)
     t.strictSame(readdirSync(home), [])
   },
 )

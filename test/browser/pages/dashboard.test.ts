@@ -56,7 +56,7 @@ t.test('the dashboard in the browser', async (t) => {
       )) as {
         items: { id: string }[]
       }
-      await user.ask('PATCH', `/api/v1/notices/${items[0]?.id}`, { text: 'Dinner' })
+      await user.request('PATCH', `/api/v1/notices/${items[0]?.id}`, { text: 'Dinner' })
       await other.getByText('Dinner').waitFor()
       await page
         .getByRole('button', { name: 'Remove: Dinner' })

@@ -53,8 +53,8 @@ t.test('a user opens the web app of a session from its menu', async (t) => {
 
 t.test('the dialog for new sessions shows the limits of the user', async (t) => {
   const { page, user, address, configure, screenshot, errors } = await sharedBrowser(t)
-  const { body } = await user.ask<{ items: SessionAnswer[] }>('GET', '/api/v1/sessions')
-  for (const { id } of body.items) await user.ask('DELETE', `/api/v1/sessions/${id}?force=true`)
+  const { body } = await user.request<{ items: SessionAnswer[] }>('GET', '/api/v1/sessions')
+  for (const { id } of body.items) await user.request('DELETE', `/api/v1/sessions/${id}?force=true`)
   await configure(`[limits."*"]
 sessions = 2
 cpus = 4
@@ -64,7 +64,7 @@ profiles = ["large", "small"]
 `)
   // The node reloads the configuration later than `atelier start`.
   await until(async () => {
-    const limits = await user.ask<{ sessions: object }>('GET', '/api/v1/limits')
+    const limits = await user.request<{ sessions: object }>('GET', '/api/v1/limits')
     return JSON.stringify(limits.body.sessions) === '{"used":0,"most":2}'
   })
   const newSession = page.getByRole('button', { name: 'New session' }).first()
@@ -104,7 +104,7 @@ profiles = ["large", "small"]
     await dialog.getByText('You have 2 of 2 sessions; stop one first.').waitFor()
     t.ok(await start.isDisabled())
     await screenshot(page, 'limits-reached')
-    await user.ask('DELETE', `/api/v1/sessions/${last.id}?force=true`)
+    await user.request('DELETE', `/api/v1/sessions/${last.id}?force=true`)
     await dialog.getByText('You have 1 of 2 sessions. You can start 1 more.').waitFor()
     t.ok(await start.isEnabled())
   })

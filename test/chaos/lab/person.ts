@@ -77,7 +77,7 @@ export class Person {
   /** Sends a request to the API, and records the marked texts in its answer. */
   async request<T>(method: string, path: string, body?: object): Promise<Answer<T>> {
     const { recorder } = this.#deps
-    const answer = await this.client.ask<T>(method, `/api/v1${path}`, {
+    const answer = await this.client.request<T>(method, `/api/v1${path}`, {
       ...(body && { body }),
       patience: PATIENCE_MS,
     })

@@ -95,7 +95,7 @@ export class Client {
   async signIn(secret: string): Promise<void> {
     const headers = { 'x-atelier-user': this.user, 'x-atelier-proxy-secret': secret }
     await until(async () => {
-      const answer = await this.ask('POST', '/api/v1/sign-in/proxied', { headers })
+      const answer = await this.request('POST', '/api/v1/sign-in/proxied', { headers })
       if (answer.status >= 400 && answer.status < 500) throw new Error(errorOf(answer))
       return answer.status === 204
     })
@@ -108,7 +108,7 @@ export class Client {
   }
 
   /** Sends a request through the balancer, or to the node at `address`. */
-  async ask<T>(
+  async request<T>(
     method: string,
     path: string,
     options: RequestOptions & { readonly address?: string } = {},
@@ -132,7 +132,7 @@ export class Client {
     options?: RequestOptions,
   ): Promise<Answer<T>> {
     const began = this.recorder.now()
-    const answer = await this.ask<T>(method, `/api/v1${path}`, options)
+    const answer = await this.request<T>(method, `/api/v1${path}`, options)
     const { status } = answer
     const hasSession = OF_SESSIONS.includes(change.action) && [200, 201, 202].includes(status)
     const session = hasSession ? seenSession(answer.body as SeenSession) : undefined

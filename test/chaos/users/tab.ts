@@ -13,7 +13,7 @@ export async function useSession(
   const { recorder, user } = client
   const began = recorder.now()
   const asked = `use-${++uses}`
-  const { status, headers, body } = await client.ask<{ pid?: number }>(
+  const { status, headers, body } = await client.request<{ pid?: number }>(
     'GET',
     `/s/${session}/api/${asked}`,
     address === undefined ? {} : { address },
@@ -29,7 +29,7 @@ export class Tab {
   readonly #client: Client
   readonly #session: string
   #socket: WebSocket | undefined
-  #isAsking = false
+  #isRequesting = false
   /** The message that waits for its echo. */
   #sent: Pick<Use, 'began' | 'asked'> | undefined
 
@@ -40,9 +40,9 @@ export class Tab {
 
   /** Sends a request and a message, unless the previous one still waits for its answer. */
   use(): void {
-    if (!this.#isAsking) {
-      this.#isAsking = true
-      void useSession(this.#client, this.#session).then(() => (this.#isAsking = false))
+    if (!this.#isRequesting) {
+      this.#isRequesting = true
+      void useSession(this.#client, this.#session).then(() => (this.#isRequesting = false))
     }
     const now = this.#client.recorder.now()
     if (this.#socket === undefined) this.#open()

@@ -73,10 +73,10 @@ export class UserJobs {
     const { user, recorder } = client
     const path = `/api/v1/jobs/${this.#ids.get(mark)}`
     // The state first, because the output must be whole from the moment at which the job is shown as ended.
-    const { status, body } = await client.ask<SeenJob>('GET', path)
+    const { status, body } = await client.request<SeenJob>('GET', path)
     if (status === 404) recorder.add('job-read', { user, mark })
     if (status !== 200) return status === 404
-    const text = await client.ask<string>('GET', `${path}/output`)
+    const text = await client.request<string>('GET', `${path}/output`)
     const output = text.status === 200 && { output: text.body }
     recorder.add('job-read', { user, mark, job: seenJob(body), ...output })
     const isOver = isFinalJob(body.state) && output !== false

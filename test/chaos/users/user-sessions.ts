@@ -31,7 +31,7 @@ export class UserSessions {
   async refresh(): Promise<boolean> {
     const { user, recorder } = this.#client
     const path = '/api/v1/sessions?limit=200'
-    const { status, body } = await this.#client.ask<{ items: SeenSession[] }>('GET', path)
+    const { status, body } = await this.#client.request<{ items: SeenSession[] }>('GET', path)
     if (status !== 200) return false
     this.#sessions = body.items.map(seenSession)
     for (const session of this.#sessions) {

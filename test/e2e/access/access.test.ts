@@ -2,7 +2,7 @@ import t from 'tap'
 import { type ApiDocument, operationsOf } from '../../fixtures/clients/api-document.ts'
 import { until } from '../../fixtures/until.ts'
 import { checkAudit, type Success } from './audit-checks.ts'
-import { ask, SECRET } from './clients.ts'
+import { sendRequest, SECRET } from './clients.ts'
 import { checkCommands } from './record-checks.ts'
 import { checkRoles } from './role-checks.ts'
 import { controlPlane, gatewayPatterns, routeOf } from './routes.ts'
@@ -84,7 +84,7 @@ t.test('clients get what the access table says', async (t) => {
       const last = expected.some((cell) => cell.endsWith('+')) ? SECRET : 'data:'
       const onStream = row.target === '/api/v1/events' ? causeEvents : async () => last
       const from = new Date()
-      const { cell, text } = await ask({ method: row.method, url, headers, body, onStream })
+      const { cell, text } = await sendRequest({ method: row.method, url, headers, body, onStream })
       if (!expected.includes(cell))
         wrong.push(`${name} gets ${cell}, not ${expected.join(' or ')}: ${text.slice(0, 200)}`)
       if (isSuccess(cell)) known.clear()

@@ -34,7 +34,7 @@ interface Asked {
 }
 
 /** Sends a request to this machine, whatever host its URL has. Returns the response and its cell of the table. */
-export async function ask({ method, url, headers, body, onStream }: Asked) {
+export async function sendRequest({ method, url, headers, body, onStream }: Asked) {
   const sent = request({
     host: '127.0.0.1',
     port: url.port,

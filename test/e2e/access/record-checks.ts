@@ -11,7 +11,7 @@ export async function checkCommands(
 ) {
   const { owner, admin, holders, command } = scene
   const { name } = owner.account
-  const get = async <T>(path: string) => (await admin.api.ask<T>('GET', `/api/v1${path}`)).body
+  const get = async <T>(path: string) => (await admin.api.request<T>('GET', `/api/v1${path}`)).body
   const actorOf = (action: string, id: string) =>
     until(async () => {
       const path = `/audit?action=${action}&search=${id}`

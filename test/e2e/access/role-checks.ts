@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { execa } from 'execa'
 import type { Test } from 'tap'
 import { until } from '../../fixtures/until.ts'
-import { ask, SECRET } from './clients.ts'
+import { sendRequest, SECRET } from './clients.ts'
 import { ARGUMENT, HOLDERS, type Person, type Scene } from './scene.ts'
 import { isSuccess, type Row } from './table.ts'
 
@@ -46,7 +46,7 @@ export async function checkRoles(t: Test, scene: Scene, rows: readonly Row[], fi
       const body = row.body && (await fill(row.body, known, person))
       const headers = { cookie: person.cookies.join('; ') }
       const onStream = row.target === '/api/v1/events' ? scene.causeEvents : async () => 'data:'
-      const { cell, text } = await ask({ method: row.method, url, headers, body, onStream })
+      const { cell, text } = await sendRequest({ method: row.method, url, headers, body, onStream })
       if (cell !== cellOf(holder)) wrong.push(`${holder} gets ${cell}: ${text.slice(0, 200)}`)
       if (!isSuccess(cell)) continue
       known.clear()
@@ -73,17 +73,18 @@ export async function checkRoles(t: Test, scene: Scene, rows: readonly Row[], fi
   const { helpdesk, teacher, outsider } = holders
   const status = async (person: Person, line: string, body?: object) => {
     const [method = '', path = ''] = (await fill(line, new Map())).split(' ')
-    return (await person.api.ask(method, `/api/v1${path}`, body)).status
+    return (await person.api.request(method, `/api/v1${path}`, body)).status
   }
   const usersInUsage = async (person: Person) =>
-    (await person.api.ask<{ total: { users: number } }>('GET', '/api/v1/usage')).body.total.users
+    (await person.api.request<{ total: { users: number } }>('GET', '/api/v1/usage')).body.total
+      .users
   t.equal(await usersInUsage(teacher), 1, 'sums count the users of the role')
   t.equal(await usersInUsage(outsider), 0, 'and no others')
   t.equal(await status(helpdesk, `PUT /users/${admin.account.name}/lock`, {}), 403)
   t.equal(await status(helpdesk, `DELETE /users/${locked.account.name}/lock`), 403)
   t.equal(await status(helpdesk, 'DELETE /sessions/{failedSession}'), 403, 'a role removes nothing')
   t.equal(await status(helpdesk, 'GET /users/{owner}/sessions/{session}/log'), 404, 'it runs')
-  const { body: list } = await helpdesk.api.ask<{ items: { logTail: string | null }[] }>(
+  const { body: list } = await helpdesk.api.request<{ items: { logTail: string | null }[] }>(
     'GET',
     '/api/v1/sessions?user=*&state=Failed',
   )
@@ -98,11 +99,15 @@ export async function checkRoles(t: Test, scene: Scene, rows: readonly Row[], fi
   ] as const) {
     const headers = { authorization: `Bearer ${await teacher.tokenWithout(without)}` }
     const url = new URL('/api/v1/sessions?user=*', address)
-    t.equal((await ask({ method: 'GET', url, headers })).cell, cell, `a token without ${without}`)
+    t.equal(
+      (await sendRequest({ method: 'GET', url, headers })).cell,
+      cell,
+      `a token without ${without}`,
+    )
   }
   const { body: reads } = await until(async () => {
     const path = '/api/v1/audit?action=session.log-read'
-    const answer = await admin.api.ask<{ items: object[] }>('GET', path)
+    const answer = await admin.api.request<{ items: object[] }>('GET', path)
     return answer.body.items.length > 0 && answer
   })
   t.match(reads.items[0], { actor: helpdesk.account.name, user: owner.account.name })

@@ -26,7 +26,7 @@ import { BY_PASSWORD, makePamService } from '../../fixtures/identity/pam-service
 import { changeIde } from '../../fixtures/sessions/misbehaving-ide.ts'
 import { placePlainIde, runInSession, usePlainIde } from '../../fixtures/sessions/plain-ide.ts'
 import { until, WAIT_LIMIT_MS } from '../../fixtures/until.ts'
-import { ask, SECRET } from './clients.ts'
+import { sendRequest, SECRET } from './clients.ts'
 
 const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url))
 
@@ -110,7 +110,8 @@ export async function startScene(t: Test) {
   await call(owner, 'DELETE', apps.sharing(apps.port))
   await locked.tokenWithout('-')
   await call(admin, 'PUT', `/users/${locked.account.name}/lock`, {})
-  const [start = ''] = (await owner.api.ask<string[]>('GET', '/ide-files/start/jupyterlab')).body
+  const [start = ''] = (await owner.api.request<string[]>('GET', '/ide-files/start/jupyterlab'))
+    .body
   let count = 0
   const inserted = (sql: string) => async () => {
     const name = `gone-${++count}`
@@ -197,7 +198,7 @@ async function call<T = { readonly id: string }>(
   path: string,
   body?: object,
 ): Promise<T> {
-  const answer = await person.api.ask<T>(method, `/api/v1${path}`, body)
+  const answer = await person.api.request<T>(method, `/api/v1${path}`, body)
   if (answer.status >= 300) throw new Error(`${method} ${path}: ${JSON.stringify(answer.body)}`)
   return answer.body
 }
@@ -249,7 +250,8 @@ async function startApps(folder: string, owner: Person, visitors: readonly Perso
     for (const { api, cookies } of visitors) {
       const opened = await api.fetch(`/apps/${session.id}/${port}/`)
       const url = new URL(opened.headers.get('location') ?? '')
-      const [cookie] = (await ask({ method: 'GET', url, headers: {} })).headers['set-cookie'] ?? []
+      const [cookie] =
+        (await sendRequest({ method: 'GET', url, headers: {} })).headers['set-cookie'] ?? []
       if (cookie === undefined) throw new Error('the app gave no cookie')
       cookies.push(cookie.replace(/;.*/, ''))
       origin = url.origin

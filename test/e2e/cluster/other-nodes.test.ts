@@ -16,7 +16,7 @@ t.test('a session is reachable through every node', async (t) => {
     const socket = await echoSocket(there, session)
     await t.resolves(socket.echo('here'), `a WebSocket through ${node.name}`)
     socket.close()
-    t.equal((await there.ask('GET', `/api/v1/sessions/${session.id}/ports`)).status, 200)
+    t.equal((await there.request('GET', `/api/v1/sessions/${session.id}/ports`)).status, 200)
   }
 })
 
@@ -24,12 +24,12 @@ t.test('other nodes know a new session immediately', async (t) => {
   const { nodes, user } = await sharedCluster()
   const there = user.at(nodes[1].address)
   for (let at = 0; at < 6; at++) {
-    const { body } = await user.ask<{ id: string }>('POST', '/api/v1/sessions', {
+    const { body } = await user.request<{ id: string }>('POST', '/api/v1/sessions', {
       ide: 'jupyterlab',
     })
     const path = `/api/v1/sessions/${body.id}`
-    if (at % 2 === 0) t.equal((await there.ask('GET', path)).status, 200)
-    t.equal((await there.ask('DELETE', `${path}?force=true`)).status, 202)
+    if (at % 2 === 0) t.equal((await there.request('GET', path)).status, 200)
+    t.equal((await there.request('DELETE', `${path}?force=true`)).status, 202)
   }
 })
 
@@ -46,7 +46,7 @@ t.test('a node without its database forwards API requests to another node', asyn
   t.match(await there.untilState(session.id, 'Active'), { id: session.id })
 
   const wanted = { name: 'origin', scopes: ['read'], expiresInDays: 1 }
-  for (const client of [user, there]) await client.ask('POST', '/api/v1/tokens', wanted)
+  for (const client of [user, there]) await client.request('POST', '/api/v1/tokens', wanted)
   const [direct, forwarded] = await auditEntries(user, { action: 'token', search: 'origin' }, 2)
   t.equal(
     forwarded?.address,

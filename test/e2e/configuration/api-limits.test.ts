@@ -38,7 +38,7 @@ t.test('idempotency keys and rate limits', async (t) => {
       const races = await Promise.all([1, 2, 3].map(() => post('two', { ide: 'jupyterlab' })))
       t.equal(new Set(races.map(({ body }) => body.id)).size, 1)
       t.strictSame([...new Set(races.map(({ status }) => status))], [201])
-      const { body } = await user.ask<{ items: SessionAnswer[] }>('GET', '/api/v1/sessions')
+      const { body } = await user.request<{ items: SessionAnswer[] }>('GET', '/api/v1/sessions')
       t.equal(body.items.length, 2)
       for (const session of body.items) await endSession(user, session)
     },
@@ -47,17 +47,17 @@ t.test('idempotency keys and rate limits', async (t) => {
   await t.test('request limits apply and can be changed without a restart', async (t) => {
     await configure('[api]\nrequests_per_minute = 5\nsign_ins_per_minute = 2\n')
     const refused = await until(async () => {
-      const answer = await user.ask<object>('GET', '/api/v1/me')
+      const answer = await user.request<object>('GET', '/api/v1/me')
       return answer.status === 429 && answer
     })
     t.match(refused.body, { error: { code: 'TOO_MANY_REQUESTS', message: /more than 5 requests/ } })
     t.ok(Number(refused.headers.get('retry-after')) > 0)
     t.equal(refused.headers.get('ratelimit-limit'), '5')
     const nobody = new ApiUser({ address: atelier.address, cookie: '' })
-    const guess = () => nobody.ask<object>('POST', '/api/v1/sign-in', { token: 'guess' })
+    const guess = () => nobody.request<object>('POST', '/api/v1/sign-in', { token: 'guess' })
     t.strictSame([(await guess()).status, (await guess()).status], [401, 401])
     t.match(await guess(), { status: 429, body: { error: { code: 'TOO_MANY_REQUESTS' } } })
-    t.equal((await nobody.ask('GET', '/api/v1/openapi.json')).status, 200)
+    t.equal((await nobody.request('GET', '/api/v1/openapi.json')).status, 200)
     await configure('')
   })
 })

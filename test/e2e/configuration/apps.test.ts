@@ -61,7 +61,7 @@ t.test('an app of the site is a session', async (t) => {
 
   await t.test('needs the limits of its user to allow it', async (t) => {
     await configure(stringify({ apps: { notes, kept }, limits: { '*': { ides: ['kept'] } } }))
-    const { body } = await user.ask<Refusal>('POST', '/api/v1/sessions', { ide: 'notes' })
+    const { body } = await user.request<Refusal>('POST', '/api/v1/sessions', { ide: 'notes' })
     t.match(body.error, { code: 'IDE_NOT_ALLOWED', message: /You can start: kept\./ })
   })
 
@@ -69,14 +69,14 @@ t.test('an app of the site is a session', async (t) => {
     await configure(stringify({ apps: { kept: { command: `${echo} "$ATELIER_SOCKET"` } } }))
     t.equal((await echoOf(user, one.url)).pid, first.pid)
     t.equal((await echoOf(user, two.url)).url, two.url)
-    const { body } = await user.ask<Refusal>('POST', '/api/v1/sessions', { ide: 'notes' })
+    const { body } = await user.request<Refusal>('POST', '/api/v1/sessions', { ide: 'notes' })
     t.match(body.error.message, /^ide: must be one of .*"rstudio", "ssh", "kept"\.$/)
   })
 
   await t.test('starts again with the present table', async (t) => {
     for (const { url } of [one, two]) await user.fetch(`${url}exit`)
     for (const { id } of [one, two]) await user.untilState(id, 'Stopped')
-    const restart = (id: string) => user.ask<Refusal>('POST', `/api/v1/sessions/${id}/restart`)
+    const restart = (id: string) => user.request<Refusal>('POST', `/api/v1/sessions/${id}/restart`)
     t.equal(
       (await restart(one.id)).body.error.message,
       'An administrator has removed the app Notes.',
@@ -84,30 +84,30 @@ t.test('an app of the site is a session', async (t) => {
     await restart(two.id)
     await user.untilState(two.id, 'Active')
     t.equal((await echoOf(user, two.url)).url, '/')
-    await user.ask('DELETE', `/api/v1/sessions/${two.id}`)
+    await user.request('DELETE', `/api/v1/sessions/${two.id}`)
     await user.untilState(two.id, 'Stopped')
   })
 
   await t.test('has its name in the history and the audit log', async (t) => {
-    const { body } = await user.ask<{ items: unknown[] }>('GET', '/api/v1/history?ide=notes')
+    const { body } = await user.request<{ items: unknown[] }>('GET', '/api/v1/history?ide=notes')
     t.equal(body.items.length, 1)
     const entries = await auditEntries(user, { action: 'session.started', q: one.id })
     t.equal(entries.find(({ details }) => details['session'] === one.id)?.details['ide'], 'notes')
   })
-  for (const { id } of [one, two]) await user.ask('DELETE', `/api/v1/sessions/${id}`)
+  for (const { id } of [one, two]) await user.request('DELETE', `/api/v1/sessions/${id}`)
 })
 
 t.test('a user accepts the terms of use once for each version', async (t) => {
   const { user, configure } = await configurableAtelier()
   t.teardown(() => configure(''))
   const newToken = () =>
-    user.ask<Refusal & { token: string }>('POST', '/api/v1/tokens', {
+    user.request<Refusal & { token: string }>('POST', '/api/v1/tokens', {
       name: 'terms',
       scopes: ['read', 'sessions'],
       expiresInDays: 1,
     })
   const accept = async (version: string) =>
-    (await user.ask('POST', '/api/v1/site/terms/accept', { version })).status
+    (await user.request('POST', '/api/v1/site/terms/accept', { version })).status
   const { token } = (await newToken()).body
   const byToken = async (path: string, body: object) => {
     const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' }
@@ -130,7 +130,7 @@ t.test('a user accepts the terms of use once for each version', async (t) => {
     'tokens',
   ]) {
     t.equal(
-      (await user.ask<Refusal>('POST', `/api/v1/${path}`, {})).body.error.code,
+      (await user.request<Refusal>('POST', `/api/v1/${path}`, {})).body.error.code,
       'TERMS_NOT_ACCEPTED',
       path,
     )
@@ -178,5 +178,5 @@ t.test("visitors get the site's name and logo, which cannot run scripts", async 
     ['image/svg+xml', '<svg/>'],
   )
   t.match(response.headers.get('content-security-policy'), /^sandbox;/)
-  t.equal((await user.ask('GET', '/api/v1/apps/notes/icon')).body, '<svg/>')
+  t.equal((await user.request('GET', '/api/v1/apps/notes/icon')).body, '<svg/>')
 })

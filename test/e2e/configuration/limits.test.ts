@@ -24,9 +24,10 @@ cpus = 0.5
 
 t.test('limits apply to users and their sessions and change with SIGHUP', async (t) => {
   const { user, configure } = await configurableAtelier()
-  const me = (await user.ask<{ user: string }>('GET', '/api/v1/me')).body.user
+  const me = (await user.request<{ user: string }>('GET', '/api/v1/me')).body.user
   const [group = ''] = await groupsOf(me)
-  const limits = async () => (await user.ask<{ sessions: object }>('GET', '/api/v1/limits')).body
+  const limits = async () =>
+    (await user.request<{ sessions: object }>('GET', '/api/v1/limits')).body
   await configure(PROFILES)
 
   t.match(await limits(), {
@@ -57,7 +58,7 @@ t.test('limits apply to users and their sessions and change with SIGHUP', async 
         ides: ['jupyterlab', 'rstudio'],
       }),
     )
-    const { body } = await user.ask<{ items: object[] }>('GET', '/api/v1/profiles')
+    const { body } = await user.request<{ items: object[] }>('GET', '/api/v1/profiles')
     t.match(
       body.items,
       strictly([
@@ -65,11 +66,11 @@ t.test('limits apply to users and their sessions and change with SIGHUP', async 
         { name: 'large', title: 'Large', cpus: 1, memoryBytes: 300 * MIB },
       ]),
     )
-    const refused = await user.ask<ErrorAnswer>('POST', '/api/v1/sessions', { ide: 'vscode' })
+    const refused = await user.request<ErrorAnswer>('POST', '/api/v1/sessions', { ide: 'vscode' })
     t.match(refused, { status: 403, body: { error: { code: 'IDE_NOT_ALLOWED' } } })
     t.match(refused.body.error.message, /You can start: jupyterlab, rstudio/)
     const unknown = { ide: 'jupyterlab', profile: 'huge' }
-    t.match(await user.ask('POST', '/api/v1/sessions', unknown), {
+    t.match(await user.request('POST', '/api/v1/sessions', unknown), {
       status: 409,
       body: { error: { code: 'PROFILE_UNKNOWN', message: /small, large/ } },
     })
@@ -95,7 +96,7 @@ t.test('limits apply to users and their sessions and change with SIGHUP', async 
 
   await t.test('a start over the session limit is refused with the reason', async (t) => {
     const start = () =>
-      user.ask<SessionAnswer & ErrorAnswer>('POST', '/api/v1/sessions', { ide: 'jupyterlab' })
+      user.request<SessionAnswer & ErrorAnswer>('POST', '/api/v1/sessions', { ide: 'jupyterlab' })
     const answers = await Promise.all(Array.from({ length: 5 }, start))
     const started = answers.filter(({ status }) => status === 201)
     t.equal(started.length, 1)
@@ -106,10 +107,10 @@ t.test('limits apply to users and their sessions and change with SIGHUP', async 
     t.match(await limits(), { sessions: { used: 2, most: 2 } })
     const id = started[0]?.body.id ?? ''
     await user.untilState(id, 'Active')
-    await user.ask('DELETE', `/api/v1/sessions/${id}`)
+    await user.request('DELETE', `/api/v1/sessions/${id}`)
     await user.untilState(id, 'Stopped')
     t.match(await limits(), { sessions: { used: 1, most: 2 } })
-    await user.ask('DELETE', `/api/v1/sessions/${id}`)
+    await user.request('DELETE', `/api/v1/sessions/${id}`)
   })
   await endSession(user, session)
 
@@ -141,7 +142,7 @@ t.test('limits apply to users and their sessions and change with SIGHUP', async 
     )
     const { reason } = await user.untilState(idle.id, 'Stopped')
     t.equal(reason, 'Stopped after 4 seconds of inactivity.')
-    await user.ask('DELETE', `/api/v1/sessions/${idle.id}`)
+    await user.request('DELETE', `/api/v1/sessions/${idle.id}`)
 
     const ofGroup = (age: number) =>
       `[limits."@${group}"]\nstop_idle_after_seconds = 0\nmaximum_age_seconds = ${age}\n`
@@ -151,7 +152,7 @@ t.test('limits apply to users and their sessions and change with SIGHUP', async 
     await configure(ofGroup(2))
     const old = await user.untilState(last.id, 'Stopped')
     t.equal(old.reason, 'Stopped because it reached the maximum age of 2 seconds.')
-    await user.ask('DELETE', `/api/v1/sessions/${last.id}`)
+    await user.request('DELETE', `/api/v1/sessions/${last.id}`)
   })
 })
 
@@ -165,7 +166,7 @@ t.test('the limits of the site and of its nodes refuse a session, and say why', 
     ['node_limit = 1', /^All available servers have reached their limit/],
   ] as const) {
     await configure(`[sessions]\n${limit}`)
-    t.match(await user.ask('POST', '/api/v1/sessions', { ide: 'jupyterlab' }), {
+    t.match(await user.request('POST', '/api/v1/sessions', { ide: 'jupyterlab' }), {
       status: 409,
       body: { error: { code: 'LIMIT_REACHED', message } },
     })

@@ -30,7 +30,9 @@ t.test('a session of JupyterLab, from its start to its end', async (t) => {
   const { atelier, user, configure, environments } = await realIdes()
   const list = () =>
     // On a busy server, the versions may not be known at once.
-    until(async () => (await user.ask<Partial<VersionList>>('GET', '/api/v1/versions')).body.items)
+    until(
+      async () => (await user.request<Partial<VersionList>>('GET', '/api/v1/versions')).body.items,
+    )
   const before = await list()
   t.ok(before.some(({ id }) => id === '/usr/bin/python3'))
   if (!before.some(({ id }) => id === '/usr/bin/R'))
@@ -66,7 +68,7 @@ t.test('a session of JupyterLab, from its start to its end', async (t) => {
     const r = await startKernel(user, lab.url, 'ir')
     t.match(await r.run('cat(Sys.which("R"))'), /\/atelier\/commands\/\d+\/R$/)
     t.equal(await r.run('cat(6*7)'), '42')
-    await user.ask('DELETE', `${lab.url}api/kernels/${r.id}`)
+    await user.request('DELETE', `${lab.url}api/kernels/${r.id}`)
     const terminal = await openTerminal(user, lab)
     terminal.type(`${inShell}; echo do\\ne`)
     await until(() => terminal.shown().includes('done'))
@@ -80,10 +82,13 @@ t.test('a session of JupyterLab, from its start to its end', async (t) => {
       { r: program },
       { python: 'x; reboot' },
     ]) {
-      const answer = await user.ask('POST', '/api/v1/sessions', { ide: 'jupyterlab', ...wanted })
+      const answer = await user.request('POST', '/api/v1/sessions', {
+        ide: 'jupyterlab',
+        ...wanted,
+      })
       t.match(answer, { status: 409, body: { error: { code: 'VERSION_UNUSABLE' } } })
     }
-    t.equal((await user.ask('POST', '/api/v1/sessions', { ide: 'vscode', r: 7 })).status, 400)
+    t.equal((await user.request('POST', '/api/v1/sessions', { ide: 'vscode', r: 7 })).status, 400)
   })
 
   await t.test('the command line lists the same versions', async (t) => {
@@ -154,7 +159,7 @@ t.test('a session of JupyterLab, from its start to its end', async (t) => {
 
     await python.send('import time; time.sleep(1000)')
     t.equal(await afterAWhile(), 'Active')
-    await user.ask('DELETE', `/api/v1/sessions/${unused.id}?force=true`)
+    await user.request('DELETE', `/api/v1/sessions/${unused.id}?force=true`)
   })
 
   await t.test('only the maximum age stops a session that computes', async (t) => {
@@ -171,7 +176,7 @@ t.test('a session of JupyterLab, from its start to its end', async (t) => {
     const { reason } = await user.untilState(lab.id, 'Stopped')
     t.equal(reason, 'Stopped because it reached the maximum age of 2 seconds.')
     t.equal(await ask('GET', '/jobs'), 401, 'the token expires with the session')
-    await user.ask('DELETE', `/api/v1/sessions/${lab.id}`)
+    await user.request('DELETE', `/api/v1/sessions/${lab.id}`)
     await configure('')
   })
 })

@@ -12,7 +12,8 @@ const { one, two, scripts, at } = await jobCluster()
 const user = at(one)
 const other = at(two)
 const nodeOf = ({ node }: Pick<JobJson, 'node'>): TestNode => (node === one.name ? one : two)
-const drain = (node: string, verb = 'drain') => user.ask('POST', `/api/v1/nodes/${node}/${verb}`)
+const drain = (node: string, verb = 'drain') =>
+  user.request('POST', `/api/v1/nodes/${node}/${verb}`)
 
 t.test('a job runs the largest text that a caller can send, and warns while it runs', async (t) => {
   const script = await scripts.write('sent.sh', 'exit 1')
@@ -45,13 +46,13 @@ t.test('a job submitted to one node can be read from the other', async (t) => {
   t.ok(ended.startedAt && ended.endedAt)
   t.equal(await scripts.runs(script), 1)
   const list = '/api/v1/jobs?q=FIT&state=Finished'
-  const { body } = await other.ask<{ items: JobJson[] }>('GET', list)
+  const { body } = await other.request<{ items: JobJson[] }>('GET', list)
   t.same(
     body.items.map(({ id }) => id),
     [job.id],
   )
 
-  const again = await other.ask<JobJson>('POST', `/api/v1/jobs/${job.id}/run-again`)
+  const again = await other.request<JobJson>('POST', `/api/v1/jobs/${job.id}/run-again`)
   t.equal(again.status, 201)
   t.not(again.body.id, job.id)
   await untilJob(user, again.body.id, { state: 'Finished', exitCode: 3 })
@@ -100,23 +101,23 @@ t.test('invalid jobs are refused, and failed jobs have a reason', async (t) => {
     [{ script: '/tmp/fit.sh', profile: 'none' }, 'PROFILE_UNKNOWN'],
   ]
   for (const [body, code] of refused) {
-    t.match((await user.ask('POST', '/api/v1/jobs', body)).body, { error: { code } }, code)
+    t.match((await user.request('POST', '/api/v1/jobs', body)).body, { error: { code } }, code)
   }
-  const missing = await user.ask('POST', '/api/v1/jobs', { script: '/nowhere/fit.sh' })
+  const missing = await user.request('POST', '/api/v1/jobs', { script: '/nowhere/fit.sh' })
   t.match(missing.body, { error: { message: /^script: \/nowhere\/fit\.sh does not exist/ } })
   const script = await scripts.write('bad.sh', 'echo fine; echo "no column x" >&2; exit 2')
   const bad = await submit(user, { script })
   const ended = await untilJob(user, bad.id, { state: 'Finished' })
   t.match(ended, { exitCode: 2, reason: 'It ended with exit code 2: no column x' })
   const failed = async (path: string) => {
-    const { body } = await user.ask<{ items: { id: string }[] }>('GET', `/api/v1/${path}`)
+    const { body } = await user.request<{ items: { id: string }[] }>('GET', `/api/v1/${path}`)
     return body.items.some(({ id }) => id === bad.id)
   }
   t.ok(await failed('jobs?failed=true'))
   t.ok(await failed('history?state=Failed'))
   t.notOk(await failed('history?state=Finished'))
   for (const path of ['jobs/none', 'jobs/none/stop', 'jobs/none/run-again']) {
-    const { body } = await user.ask(path === 'jobs/none' ? 'GET' : 'POST', `/api/v1/${path}`)
+    const { body } = await user.request(path === 'jobs/none' ? 'GET' : 'POST', `/api/v1/${path}`)
     t.match(body, { error: { code: 'JOB_NOT_FOUND' } })
   }
 })
@@ -134,7 +135,7 @@ t.test('jobs over the limit wait and start in order of submission', async (t) =>
   for (const id of ids.slice(2)) {
     await untilJob(other, id, { state: 'Pending', reason: turnSentence(2) })
   }
-  const refused = await user.ask('POST', '/api/v1/jobs', { script: files[0] })
+  const refused = await user.request('POST', '/api/v1/jobs', { script: files[0] })
   t.match(refused, { status: 409, body: { error: { code: 'LIMIT_REACHED' } } })
   for (const [at, next] of [
     [1, 2],
@@ -154,7 +155,7 @@ t.test('jobs over the limit wait and start in order of submission', async (t) =>
 
 t.test('a stop cancels a pending job and ends or kills a running job', async (t) => {
   const stop = (id: string, force = false) =>
-    other.ask<JobJson>('POST', `/api/v1/jobs/${id}/stop`, { force })
+    other.request<JobJson>('POST', `/api/v1/jobs/${id}/stop`, { force })
   const gentle = await submit(user, { script: await scripts.held('gentle.sh') })
   const deaf = await submit(user, {
     script: await scripts.write('deaf.sh', `trap '' TERM; while :; do sleep 0.1; done`),
@@ -219,7 +220,7 @@ t.test('pending jobs move away from a drained node', async (t) => {
     t.match(await jobNow(user, id), { state: 'Running', node })
   await drain(one.name)
   for (const { id } of jobs.slice(2)) await untilJob(user, id, { reason: NO_SERVER })
-  t.match((await user.ask('POST', '/api/v1/jobs', { script: files[0] })).body, {
+  t.match((await user.request('POST', '/api/v1/jobs', { script: files[0] })).body, {
     error: { code: /NO_NODE|LIMIT_REACHED/ },
   })
   for (const file of files) await scripts.release(file)
@@ -273,7 +274,7 @@ t.test('a lost job that was stopped ends when its server is back', async (t) => 
   await untilJob(by, job.id, { state: 'Running' })
   await victim.kill()
   await untilJob(by, job.id, { state: 'Lost' })
-  const { body } = await by.ask<JobJson>('POST', `/api/v1/jobs/${job.id}/stop`)
+  const { body } = await by.request<JobJson>('POST', `/api/v1/jobs/${job.id}/stop`)
   t.match(body, { state: 'Killed', reason: 'Stopped by its owner while its server was lost.' })
   await victim.start()
   const isEnded = async () => (await scripts.pids(script)).length === 0

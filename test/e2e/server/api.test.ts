@@ -24,9 +24,9 @@ t.test('the API of one server', async (t) => {
   })
 
   await t.test('health and readiness need no sign-in', async (t) => {
-    t.match(await nobody.ask('GET', '/health'), { status: 200, body: { status: 'ok' } })
+    t.match(await nobody.request('GET', '/health'), { status: 200, body: { status: 'ok' } })
     const body = { status: 'ok', database: 'ok', launcher: 'ok' }
-    t.match(await nobody.ask('GET', '/ready'), { status: 200, body })
+    t.match(await nobody.request('GET', '/ready'), { status: 200, body })
   })
 
   await t.test(
@@ -38,7 +38,7 @@ t.test('the API of one server', async (t) => {
   )
 
   await t.test('invalid requests get a clear error and create no session', async (t) => {
-    const sessions = async () => (await user.ask<object>('GET', '/api/v1/sessions')).body
+    const sessions = async () => (await user.request<object>('GET', '/api/v1/sessions')).body
     const before = await sessions()
     const cases: [method: string, path: string, body: unknown, status: number, message: RegExp][] =
       [
@@ -60,7 +60,7 @@ t.test('the API of one server', async (t) => {
         ['GET', '/nothing', undefined, 404, /no page or resource at this address/],
       ]
     for (const [method, path, body, status, message] of cases) {
-      const answer = await user.ask<ErrorAnswer>(method, `/api/v1${path}`, body)
+      const answer = await user.request<ErrorAnswer>(method, `/api/v1${path}`, body)
       t.match(
         { status: answer.status, message: answer.body.error.message },
         { status, message },
@@ -93,7 +93,7 @@ t.test('the API of one server', async (t) => {
     })().catch(() => undefined)
 
     const wanted = { ide: 'jupyterlab', name: '  first  ' }
-    const { status, headers, body } = await user.ask<SessionAnswer>(
+    const { status, headers, body } = await user.request<SessionAnswer>(
       'POST',
       '/api/v1/sessions',
       wanted,
@@ -116,12 +116,12 @@ t.test('the API of one server', async (t) => {
     t.equal((await user.fetch(`${body.url}api/status`)).status, 200)
     t.match(events.join(''), new RegExp(`event: session\ndata: .*"id":"${body.id}"`))
 
-    const stale = await user.ask<ErrorAnswer>('PATCH', `/api/v1/sessions/${body.id}`, {
+    const stale = await user.request<ErrorAnswer>('PATCH', `/api/v1/sessions/${body.id}`, {
       name: 'x',
       version: 1,
     })
     t.match(stale, { status: 409, body: { error: { code: 'VERSION_CONFLICT' } } })
-    const renamed = await user.ask<SessionAnswer>('PATCH', `/api/v1/sessions/${body.id}`, {
+    const renamed = await user.request<SessionAnswer>('PATCH', `/api/v1/sessions/${body.id}`, {
       name: 'second',
     })
     t.match(renamed, { status: 200, body: { name: 'second' } })
@@ -141,11 +141,11 @@ t.test('the API of one server', async (t) => {
     })
     await reader?.cancel()
 
-    t.equal((await user.ask('DELETE', `/api/v1/sessions/${body.id}`)).status, 202)
+    t.equal((await user.request('DELETE', `/api/v1/sessions/${body.id}`)).status, 202)
     t.match(await user.untilState(body.id, 'Stopped'), { reason: 'Stopped by its owner.' })
     t.equal((await user.fetch(`${body.url}api/status`)).status, 424)
-    t.equal((await user.ask('DELETE', `/api/v1/sessions/${body.id}`)).status, 204)
-    t.equal((await user.ask('GET', `/api/v1/sessions/${body.id}`)).status, 404)
+    t.equal((await user.request('DELETE', `/api/v1/sessions/${body.id}`)).status, 204)
+    t.equal((await user.request('GET', `/api/v1/sessions/${body.id}`)).status, 404)
     await until(() => events.join('').includes('event: removed'))
   })
 
@@ -153,9 +153,9 @@ t.test('the API of one server', async (t) => {
     const both = await Promise.all([user.start('jupyterlab'), user.start('jupyterlab')])
     t.not(both[0].id, both[1].id)
     for (const { id } of both) {
-      t.equal((await user.ask('DELETE', `/api/v1/sessions/${id}?force=true`)).status, 202)
+      t.equal((await user.request('DELETE', `/api/v1/sessions/${id}?force=true`)).status, 202)
       t.match(await user.untilState(id, 'Stopped'), { reason: 'Killed by its owner.' })
-      await user.ask('DELETE', `/api/v1/sessions/${id}`)
+      await user.request('DELETE', `/api/v1/sessions/${id}`)
     }
   })
 
@@ -197,7 +197,7 @@ t.test('the API of one server', async (t) => {
     const response = await other.fetch('/api/v1/sign-out', { method: 'POST' })
     t.equal(response.status, 204)
     t.match(response.headers.getSetCookie()[0], /Max-Age=0/)
-    t.equal((await other.ask('GET', '/api/v1/me')).status, 401, 'the cookie is invalid')
-    t.equal((await user.ask('GET', '/api/v1/me')).status, 200, 'other sign-ins stay valid')
+    t.equal((await other.request('GET', '/api/v1/me')).status, 401, 'the cookie is invalid')
+    t.equal((await user.request('GET', '/api/v1/me')).status, 200, 'other sign-ins stay valid')
   })
 })

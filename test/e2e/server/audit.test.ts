@@ -26,12 +26,12 @@ t.test('uploads and downloads are in the audit log, and in the log of the node',
       })
     ).text()
   }
-  await user.ask(
+  await user.request(
     'GET',
     `/api/v1/files/content?${new URLSearchParams({ path: `${path}-missing` }).toString()}`,
   )
-  await user.ask('GET', `/api/v1/files/content?${new URLSearchParams({ path }).toString()}`)
-  await user.ask('GET', `/api/v1/files/archive?path=${folder}`)
+  await user.request('GET', `/api/v1/files/content?${new URLSearchParams({ path }).toString()}`)
+  await user.request('GET', `/api/v1/files/archive?path=${folder}`)
   const entries = await auditEntries(user, { search: folder }, 3)
   t.match(
     entries,
@@ -61,7 +61,7 @@ t.test('uploads and downloads are in the audit log, and in the log of the node',
 
   const page = async (more = '') =>
     (
-      await user.ask<{ items: AuditEntry[]; next: string | null }>(
+      await user.request<{ items: AuditEntry[]; next: string | null }>(
         'GET',
         `/api/v1/audit?search=${folder}&limit=2${more}`,
       )
@@ -73,11 +73,11 @@ t.test('uploads and downloads are in the audit log, and in the log of the node',
 t.test('sign-in links and actions of administrators are in the audit log', async (t) => {
   const { user } = await sharedAtelier()
   const [link] = await auditEntries(user, { action: 'sign-in.link-created' })
-  t.equal(link?.user, (await user.ask<{ user: string }>('GET', '/api/v1/me')).body.user)
-  await user.ask('POST', '/api/v1/sign-in', { token: 'never-created' })
+  t.equal(link?.user, (await user.request<{ user: string }>('GET', '/api/v1/me')).body.user)
+  await user.request('POST', '/api/v1/sign-in', { token: 'never-created' })
   const refusals = await auditEntries(user, { action: 'sign-in.refused', search: 'link' })
   t.match(refusals.at(-1), { user: null, details: { method: 'link', reason: /link/ } })
-  await user.ask('DELETE', '/api/v1/notices/audited')
+  await user.request('DELETE', '/api/v1/notices/audited')
   t.match(
     await auditEntries(user, { action: 'admin', search: 'audited' }),
     strictly([{ details: { operation: 'deleteNotice', result: 'NOTICE_NOT_FOUND' } }]),
@@ -98,7 +98,7 @@ t.test('sessions, jobs and tokens have an actor, an address and the means', asyn
   const name = 'audited-origin'
   const {
     body: { id, token },
-  } = await user.ask<{ id: string; token: string }>('POST', '/api/v1/tokens', {
+  } = await user.request<{ id: string; token: string }>('POST', '/api/v1/tokens', {
     name,
     scopes: ['jobs'],
     expiresInDays: 1,
@@ -120,7 +120,7 @@ t.test('sessions, jobs and tokens have an actor, an address and the means', asyn
     `job.submitted owner 127.0.0.1 token ${id}`,
   ])
 
-  await user.ask('DELETE', `/api/v1/tokens/${id}`)
+  await user.request('DELETE', `/api/v1/tokens/${id}`)
   t.strictSame([await byToken({}), await byToken({})], [401, 401])
 
   const session = await user.start('jupyterlab')
@@ -151,15 +151,15 @@ t.test('changes of schedules and their runs are in the audit log', async (t) => 
   const request = { script, environment: { KEY: 'hidden' } }
   const {
     body: { id },
-  } = await user.ask<{ id: string }>('POST', '/api/v1/schedules', {
+  } = await user.request<{ id: string }>('POST', '/api/v1/schedules', {
     name: 'audited',
     cron: '0 3 1 1 *',
     timeZone: 'UTC',
     request,
   })
-  await user.ask('POST', `/api/v1/schedules/${id}/run`)
-  await user.ask('PATCH', `/api/v1/schedules/${id}`, { enabled: false })
-  await user.ask('DELETE', `/api/v1/schedules/${id}`)
+  await user.request('POST', `/api/v1/schedules/${id}/run`)
+  await user.request('PATCH', `/api/v1/schedules/${id}`, { enabled: false })
+  await user.request('DELETE', `/api/v1/schedules/${id}`)
   await auditEntries(user, { action: 'schedule.removed', search: id })
   const entries = await auditEntries(user, { search: id }, 4)
   t.strictSame(
@@ -177,7 +177,7 @@ t.test('copies, moves and final deletions are in the audit log, if they worked',
   const top = await dataDirectory(t)
   await chmod(top, 0o777)
   const files = (operation: string, body: object) =>
-    user.ask('POST', `/api/v1/files/${operation}`, body)
+    user.request('POST', `/api/v1/files/${operation}`, body)
   for (const name of ['a', 'b']) await files('folders', { folder: top, name })
   await files('copy', { paths: [`${top}/a`, `${top}/missing`], folder: `${top}/b` })
   await files('rename', { path: `${top}/a`, name: 'c' })

@@ -63,7 +63,7 @@ t.test('sessions from the command line', async (t) => {
     t.match(await cli.run('session', 'stop', id, '--force'), { code: 0 })
     await user.untilState(id, 'Stopped')
     t.match(await cli.run('session', 'stop', id), { code: 0, stdout: `${id}  removed\n` })
-    t.equal((await user.ask('GET', `/api/v1/sessions/${id}`)).status, 404)
+    t.equal((await user.request('GET', `/api/v1/sessions/${id}`)).status, 404)
   })
 })
 

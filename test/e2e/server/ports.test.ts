@@ -67,14 +67,14 @@ t.test('web apps of sessions', async (t) => {
   })
 
   await t.test('the API and the command line list the app', async (t) => {
-    const { status, body } = await user.ask<{ items: { port: number; url: string }[] }>(
+    const { status, body } = await user.request<{ items: { port: number; url: string }[] }>(
       'GET',
       `/api/v1/sessions/${one.id}/ports`,
     )
     t.equal(status, 200)
     const item = body.items.find((each) => each.port === port)
     t.match(item, { process: /python/, title: /^\S*app\.py in /, url: at(one, port) })
-    t.equal((await user.ask('GET', '/api/v1/sessions/nonesuch/ports')).status, 404)
+    t.equal((await user.request('GET', '/api/v1/sessions/nonesuch/ports')).status, 404)
     t.notOk(
       (await portsOf(user, other)).includes(port),
       'the port is not listed for another session',
@@ -111,7 +111,7 @@ t.test('web apps of sessions', async (t) => {
       'an unused port': 1,
     }
     for (const [whose, wanted] of Object.entries(ports)) {
-      const answer = await user.ask<{ error: { code: string; message: string } }>(
+      const answer = await user.request<{ error: { code: string; message: string } }>(
         'GET',
         at(one, wanted),
       )
@@ -169,7 +169,7 @@ t.test('web apps of sessions', async (t) => {
     const fresh = await startApp(one, 'three')
     await atelier.kill('node')
     t.equal(await until(() => mark(user, at(one, fresh.port)).catch(() => undefined)), 'three')
-    await until(async () => (await user.ask('GET', '/ready')).status === 200)
+    await until(async () => (await user.request('GET', '/ready')).status === 200)
   })
 
   await t.test('the end of a session closes the connections to its apps', async (t) => {
@@ -177,7 +177,7 @@ t.test('web apps of sessions', async (t) => {
     const socket = open(user, at(one, fresh.port, 'echo'))
     await once(socket, 'open')
     const closed = once(socket, 'close')
-    await user.ask('DELETE', `/api/v1/sessions/${one.id}`)
+    await user.request('DELETE', `/api/v1/sessions/${one.id}`)
     await closed
     await user.untilState(one.id, 'Stopped')
     t.equal((await user.fetch(at(one, fresh.port))).status, 410)
@@ -188,7 +188,7 @@ t.test('web apps of sessions', async (t) => {
 
 async function portsOf(user: ApiUser, { id }: SessionAnswer): Promise<readonly number[]> {
   const path = `/api/v1/sessions/${id}/ports`
-  const { body } = await user.ask<{ items: { port: number }[] }>('GET', path)
+  const { body } = await user.request<{ items: { port: number }[] }>('GET', path)
   return body.items.map(({ port }) => port)
 }
 

@@ -30,7 +30,7 @@ t.test('API tokens of one server', async (t) => {
 
   const make = async (scopes: readonly string[], expiresInDays: number | null = null) => {
     const wanted = { name: 'test', scopes, expiresInDays }
-    const { status, body } = await user.ask<Token>('POST', '/api/v1/tokens', wanted)
+    const { status, body } = await user.request<Token>('POST', '/api/v1/tokens', wanted)
     t.equal(status, 201)
     made.push(body.token)
     return body
@@ -57,7 +57,7 @@ t.test('API tokens of one server', async (t) => {
     t.ok(days > 29.9 && days < 30.1)
     t.match(await ask(token.token, 'GET', '/api/v1/me'), { status: 200 })
     const items = await until(async () => {
-      const { body } = await user.ask<{ items: Token[] }>('GET', '/api/v1/tokens')
+      const { body } = await user.request<{ items: Token[] }>('GET', '/api/v1/tokens')
       return body.items.find(({ id }) => id === token.id)?.lastUsedAt && body.items
     })
     const listed = items.find(({ id }) => id === token.id)
@@ -80,10 +80,10 @@ t.test('API tokens of one server', async (t) => {
       [{ ...good, user: 'root' }, /user/],
     ]
     for (const [wanted, says] of cases) {
-      const { status, body } = await user.ask<ErrorAnswer>('POST', '/api/v1/tokens', wanted)
+      const { status, body } = await user.request<ErrorAnswer>('POST', '/api/v1/tokens', wanted)
       t.match({ status, message: body.error.message }, { status: 400, message: says })
     }
-    t.match(await user.ask('DELETE', '/api/v1/tokens/none'), {
+    t.match(await user.request('DELETE', '/api/v1/tokens/none'), {
       status: 404,
       body: { error: { code: 'TOKEN_NOT_FOUND' } },
     })
@@ -112,7 +112,7 @@ t.test('API tokens of one server', async (t) => {
       t.match(await response.json(), { error: { code: 'TOKEN_INVALID' } })
     }
     t.equal(
-      (await user.ask('GET', '/api/v1/me')).status,
+      (await user.request('GET', '/api/v1/me')).status,
       200,
       'the cookie without a token is still accepted',
     )
@@ -163,10 +163,10 @@ t.test('API tokens of one server', async (t) => {
       () => 'ended',
       () => 'ended',
     )
-    t.equal((await user.ask('DELETE', `/api/v1/tokens/${id}`)).status, 204)
+    t.equal((await user.request('DELETE', `/api/v1/tokens/${id}`)).status, 204)
     t.match(await ask(token, 'GET', '/api/v1/me'), refused('TOKEN_INVALID'))
     t.equal(await ended, 'ended')
-    t.equal((await user.ask('DELETE', `/api/v1/tokens/${id}`)).status, 404)
+    t.equal((await user.request('DELETE', `/api/v1/tokens/${id}`)).status, 404)
   })
 
   await t.test('a token can revoke itself', async (t) => {

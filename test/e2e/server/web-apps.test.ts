@@ -181,7 +181,7 @@ t.test('web apps at their own addresses', async (t) => {
   )
 
   await t.test('the API lists the address of the app', async (t) => {
-    const { body } = await user.ask<{ items: { port: number; address: string }[] }>(
+    const { body } = await user.request<{ items: { port: number; address: string }[] }>(
       'GET',
       `/api/v1/sessions/${session.id}/ports`,
     )
@@ -196,7 +196,7 @@ t.test('web apps at their own addresses', async (t) => {
     )
     const own = { cookie: cookieOf((await ask(code.pathname + code.search)).headers) }
     t.equal((await ask('/', own)).status, 200)
-    await second.ask('POST', '/api/v1/sign-out')
+    await second.request('POST', '/api/v1/sign-out')
     t.equal((await ask('/', own)).status, 404)
     t.equal((await ask('/', { cookie })).status, 200, 'other sign-ins stay valid')
   })

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { chmodSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { askForWholeText, checkSave } from '../../../src/ides/rstudio/front/checked-save.ts'
+import { requestWholeText, checkSave } from '../../../src/ides/rstudio/front/checked-save.ts'
 import { shareUpload } from '../../../src/ides/rstudio/front/shared-upload.ts'
 import { needs } from '../../fixtures/needs.ts'
 
@@ -45,7 +45,7 @@ t.test('R gets no save for which the disk has no room', needs('mounts'), async (
 
 t.test('only a save into a file needs the whole text', async (t) => {
   const ask = (path: string | null) =>
-    askForWholeText({ params: ['id', path], home: '', send: async () => true })
+    requestWholeText({ params: ['id', path], home: '', send: async () => true })
   t.strictSame([await ask('~/a.R'), await ask(null)], [{ result: null }, undefined])
 })
 

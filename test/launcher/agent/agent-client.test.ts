@@ -5,7 +5,7 @@ import { createServer, type Server, type Socket } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
 import t, { type Test } from 'tap'
-import { askAgent, connectToAgent, findAgent } from '../../../src/launcher/agent/agent-client.ts'
+import { queryAgent, connectToAgent, findAgent } from '../../../src/launcher/agent/agent-client.ts'
 import { agentPorts, isPortRange } from '../../../src/launcher/agent/agent-protocol.ts'
 import { until, WAIT_LIMIT_MS } from '../../fixtures/until.ts'
 import { IDE, startAgent, untilReady } from './fixtures/running-agent.ts'
@@ -33,12 +33,12 @@ t.test('a node connects to an IDE and asks about its session', async (t) => {
   const socket = await connectToAgent(place, agent.key, 'ide', WAIT_LIMIT_MS)
   t.equal(await get(socket, '/size/5'), 'xxxxx')
 
-  const usage = await askAgent(place, agent.key, '/usage', WAIT_LIMIT_MS)
+  const usage = await queryAgent(place, agent.key, '/usage', WAIT_LIMIT_MS)
   t.ok(usage.residentBytes > 10_000_000, 'the memory of the IDE')
   t.ok(usage.cpuSeconds > 0)
   t.equal(usage.terminalPrograms, 0)
-  t.same(await askAgent(place, agent.key, '/ports', WAIT_LIMIT_MS), [])
-  t.same(await askAgent(place, agent.key, '/health', WAIT_LIMIT_MS), { protocol: 1 })
+  t.same(await queryAgent(place, agent.key, '/ports', WAIT_LIMIT_MS), [])
+  t.same(await queryAgent(place, agent.key, '/health', WAIT_LIMIT_MS), { protocol: 1 })
 })
 
 t.test(

@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers'
 import t, { type Test } from 'tap'
 import {
   type AgentPlace,
-  askAgent,
+  queryAgent,
   connectToAgent,
   findAgent,
 } from '../../../src/launcher/agent/agent-client.ts'
@@ -52,7 +52,7 @@ t.test('a node reaches the web apps of the session, and no other program', async
   const agent = startAgent(t, [process.execPath, '-e', APP])
   const place = await agent.place()
   const ports = await until(async () => {
-    const found = await askAgent(place, agent.key, '/ports', WAIT_LIMIT_MS)
+    const found = await queryAgent(place, agent.key, '/ports', WAIT_LIMIT_MS)
     return found.length === 2 && found
   })
   const [first, second] = ports
@@ -107,7 +107,7 @@ t.test('a connection waits for an IDE that is about to listen', async (t) => {
   await until(() => agent.output().includes('ready'))
   const answer = get(agent, place, 'ide', '/')
   // The agent has the first connection when it answers a later one.
-  await askAgent(place, agent.key, '/health', WAIT_LIMIT_MS)
+  await queryAgent(place, agent.key, '/health', WAIT_LIMIT_MS)
   agent.process.kill('SIGUSR1')
   t.equal(await answer, 'late')
 })

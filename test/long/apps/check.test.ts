@@ -55,7 +55,7 @@ t.test('atelier app check names the setting that is probably wrong', async (t) =
       await configure(stringify({ apps, sessions: { start_timeout_seconds: 30 } }))
     t.match(await cli.run('app', 'check', name), { code, stdout: says }, name)
   }
-  t.strictSame((await user.ask<{ items: [] }>('GET', '/api/v1/sessions')).body.items, [])
+  t.strictSame((await user.request<{ items: [] }>('GET', '/api/v1/sessions')).body.items, [])
   t.match(await cli.run('session', 'start', 'emacs'), {
     code: 2,
     stderr: /Allowed choices are jupyterlab, .*, good, /,

@@ -149,7 +149,10 @@ t.test('desktops', async (t) => {
   })
 
   await t.test('the keyboard can leave the desktop, and the page shows notices', async () => {
-    await user.ask('POST', '/api/v1/notices', { text: '<b>Maintenance</b>', severity: 'warning' })
+    await user.request('POST', '/api/v1/notices', {
+      text: '<b>Maintenance</b>',
+      severity: 'warning',
+    })
     await page.reload()
     await page.getByText('<b>Maintenance</b>').waitFor()
     await untilDrawn(page)
@@ -158,13 +161,13 @@ t.test('desktops', async (t) => {
   })
 
   await t.test('the page starts a stopped desktop again', async () => {
-    await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+    await user.request('DELETE', `/api/v1/sessions/${session.id}`)
     await page.getByText('This session has ended.').waitFor()
     await until(async () => (await jobProcesses(atelier.directory)).length === 0)
     await page.getByRole('button', { name: 'Start again' }).click()
     await user.untilState(session.id, 'Active')
     await untilDrawn(page)
-    await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+    await user.request('DELETE', `/api/v1/sessions/${session.id}`)
   })
 
   await t.test('Xfce opens a terminal, and a stop leaves no process', async () => {
@@ -184,7 +187,7 @@ t.test('desktops', async (t) => {
       return isSaved(RUSSIAN)
     })
     await screenshot(page, 'desktop-xfce')
-    await user.ask('DELETE', `/api/v1/sessions/${xfce.id}`)
+    await user.request('DELETE', `/api/v1/sessions/${xfce.id}`)
     await user.untilState(xfce.id, 'Stopped')
     await until(async () => (await jobProcesses(atelier.directory)).length === 0)
   })

@@ -35,7 +35,7 @@ t.test("the manual's examples work at a public name", async (t) => {
   await signIn(user.at(address))
   const folder = await dataDirectory(t)
   chmodSync(folder, 0o777)
-  const { body } = await user.ask<{ items: { id: string }[] }>('GET', '/api/v1/versions')
+  const { body } = await user.request<{ items: { id: string }[] }>('GET', '/api/v1/versions')
   const python = body.items.find(({ id }) => id.startsWith(APP_PROGRAMS))?.id
   const open = async (app: string, path = '', fields = {}) => {
     // From the browser, because the origin of this request becomes that of the app.

@@ -107,7 +107,7 @@ t.test('private ports', async (t) => {
     t.strictSame([reach(other, own), reach(owner, own), reach(0, own)], [CLOSED, OPEN, OPEN])
     t.strictSame([reach(owner, foreign), reach(other, foreign)], [OPEN, OPEN])
     t.notMatch(readFileSync(`/proc/${await atelier.pid('node')}/status`, 'utf8'), /^Uid:\s0\s/m)
-    const { body } = await client.ask<{ items: { port: number }[] }>(
+    const { body } = await client.request<{ items: { port: number }[] }>(
       'GET',
       `/api/v1/sessions/${session.id}/ports`,
     )
@@ -120,7 +120,7 @@ t.test('private ports', async (t) => {
   })
 
   await t.test('an ended session leaves no rule, and its port is free for others', async (t) => {
-    await client.ask('DELETE', `/api/v1/sessions/${session.id}`)
+    await client.request('DELETE', `/api/v1/sessions/${session.id}`)
     await until(async () => nft('list ruleset') === siteRules)
     t.strictSame(reach(other, await listenAs(t, other, port)), OPEN)
   })

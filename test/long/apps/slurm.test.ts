@@ -43,7 +43,7 @@ t.test('apps on Slurm', async (t) => {
     const { id, url } = await user.start('files')
     await page.goto(atelier.address + url)
     t.match(await user.session(id), { exposed: true, reason: /^Other accounts/ })
-    await user.ask('DELETE', `/api/v1/sessions/${id}`)
+    await user.request('DELETE', `/api/v1/sessions/${id}`)
   })
 
   await t.test('the terminal is a job with the memory that the app needs', async () => {

@@ -62,7 +62,10 @@ t.test(
     const portOf = (process: RegExp) =>
       until(async () => {
         const path = `/api/v1/sessions/${session.id}/ports`
-        const { body } = await user.ask<{ items: { port: number; process: string }[] }>('GET', path)
+        const { body } = await user.request<{ items: { port: number; process: string }[] }>(
+          'GET',
+          path,
+        )
         return body.items.find((each) => process.test(each.process))?.port
       })
     const flask = await portOf(/^python/)

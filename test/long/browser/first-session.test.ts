@@ -87,7 +87,7 @@ t.test(
       const cookies = (await context.cookies(address)).map(({ name, value }) => `${name}=${value}`)
       const user = new ApiUser({ address, cookie: cookies.join('; ') })
       const states = async () => {
-        const { body } = await user.ask<{ items: SessionAnswer[] }>('GET', '/api/v1/sessions')
+        const { body } = await user.request<{ items: SessionAnswer[] }>('GET', '/api/v1/sessions')
         return Object.fromEntries(body.items.map(({ ide, state }) => [ide, state]))
       }
       await stopAfter(20)

@@ -77,7 +77,7 @@ t.test('a user opens a Shiny app that runs in an R kernel of a session', async (
   })
 
   await t.test('the URL of a stopped app shows an error page', async (t) => {
-    await user.ask('POST', `${session.url}api/kernels/${kernel.id}/interrupt`)
+    await user.request('POST', `${session.url}api/kernels/${kernel.id}/interrupt`)
     await until(async () => (await servedByR(user, session.id)) === undefined)
     const app = await context.newPage()
     await until(
@@ -103,6 +103,6 @@ t.test('a user opens a Shiny app that runs in an R kernel of a session', async (
 
 async function servedByR(user: ApiUser, id: string): Promise<number | undefined> {
   const path = `/api/v1/sessions/${id}/ports`
-  const { body } = await user.ask<{ items: { port: number; process: string }[] }>('GET', path)
+  const { body } = await user.request<{ items: { port: number; process: string }[] }>('GET', path)
   return body.items.find(({ process }) => process === 'R')?.port
 }

@@ -115,7 +115,7 @@ t.test('the documented commands start apps of nine frameworks, which work', asyn
       t.match(app.url(), new RegExp(`^http://${port}--${session.id}\\.localhost:`))
       await screenshot(app, `web-app-${framework.toLowerCase()}`)
       await app.close()
-      await user.ask('DELETE', `/api/v1/sessions/${session.id}?force=true`)
+      await user.request('DELETE', `/api/v1/sessions/${session.id}?force=true`)
     })
   }
 })
@@ -138,7 +138,7 @@ interface Served {
 /** Returns the first port on which a program of the session answers requests. */
 async function servedPort(user: ApiUser, { id }: SessionAnswer): Promise<Served | undefined> {
   const path = `/api/v1/sessions/${id}/ports`
-  const { body } = await user.ask<{ items: Served[] }>('GET', path)
+  const { body } = await user.request<{ items: Served[] }>('GET', path)
   for (const { port, title } of body.items) {
     // TensorBoard has a second server, which does not answer HTTP.
     const signal = AbortSignal.timeout(5000)

@@ -171,7 +171,7 @@ t.test('people use sessions while their cluster changes', async (t) => {
     const pod = await rstudio.value('x <- 42; plot(cars); Sys.info()[["nodename"]]')
     await screenshot(page, 'chart-rstudio')
     const path = `/api/v1/sessions/${started.id}`
-    await user.ask('DELETE', path)
+    await user.request('DELETE', path)
     t.equal((await user.untilState(started.id, 'Stopped')).reason, 'Stopped by its owner.')
     await page.getByRole('button', { name: 'Start again' }).click()
     t.equal(await rstudio.value('x'), '42')
@@ -229,8 +229,8 @@ t.test('people use sessions while their cluster changes', async (t) => {
 
   await t.test('the volume of the homes has a name without user and pod', async (t) => {
     const user = new ApiUser({ address, cookie })
-    await until(async () => (await user.ask('GET', '/api/v1/files')).status === 200)
-    const { body } = await user.ask('GET', '/api/v1/files/disk')
+    await until(async () => (await user.request('GET', '/api/v1/files')).status === 200)
+    const { body } = await user.request('GET', '/api/v1/files/disk')
     t.has(body, { use: { fileSystem: { name: '/home (shared volume)' } } })
   })
 

@@ -118,19 +118,23 @@ await t.test(
       students.map(async (student, at) => {
         const wanted = { script: `${MATERIALS}/homework.sh` }
         const { id } = await until(async () => {
-          const { status, body } = await student.ask<{ id: string }>('POST', '/api/v1/jobs', wanted)
+          const { status, body } = await student.request<{ id: string }>(
+            'POST',
+            '/api/v1/jobs',
+            wanted,
+          )
           if (status >= 300 && status < 500) throw new Error(JSON.stringify(body))
           return status < 300 && body
         })
         const { node } = await until(async () => {
           await new Promise((resolve) => setTimeout(resolve, 2000))
-          const { body } = await student.ask<{ endedAt?: string; node: string }>(
+          const { body } = await student.request<{ endedAt?: string; node: string }>(
             'GET',
             `/api/v1/jobs/${id}`,
           )
           return Boolean(body.endedAt) && body
         })
-        const { body } = await student.ask('GET', `/api/v1/jobs/${id}/output`)
+        const { body } = await student.request('GET', `/api/v1/jobs/${id}/output`)
         t.equal(body, `hello\nR has it\nweek one\nread only\n${linuxName(`${STUDENTS[at]}`)}\n`)
         return node
       }),
@@ -144,7 +148,7 @@ await t.test('a notebook has the packages, and the lecturer sees the students', 
   const kernel = await startKernel(student, (await student.start('jupyterlab')).url)
   const code = `import lecture; lecture.main(); print(open('teams/materials/week1.txt').read(), end='')`
   t.equal(await kernel.run(code), 'hello\nweek one\n')
-  const { body } = await lecturer.ask<{ items: object[] }>('GET', '/api/v1/users')
+  const { body } = await lecturer.request<{ items: object[] }>('GET', '/api/v1/users')
   t.equal(body.items.length, 30)
 })
 
@@ -154,7 +158,7 @@ await t.test('at the end of the term the accounts go, and the homes stay', async
   await follow(7)
   await t.rejects(arrive('obrien'), /locked/)
   await until(async () => {
-    const { body } = await lecturer.ask<{ items: { counts: { sessions: number } }[] }>(
+    const { body } = await lecturer.request<{ items: { counts: { sessions: number } }[] }>(
       'GET',
       '/api/v1/users',
     )

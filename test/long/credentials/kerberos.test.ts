@@ -92,7 +92,8 @@ ticket_lifetime = ${TICKET_SECONDS}s\nrenew_lifetime = 1h\nclockskew = 5
     `${query(ada.name)}\n${query(bob.name)}`,
   )
   await until(async () => {
-    const { items } = (await user.ask<{ items: { state: string }[] }>('GET', '/api/v1/nodes')).body
+    const { items } = (await user.request<{ items: { state: string }[] }>('GET', '/api/v1/nodes'))
+      .body
     return items?.some(({ state }) => state === 'failed' || state === 'lost') ?? true
   })
   t.equal(await runJob(user, { script }), `${ada.name}\ndenied\n`)
@@ -112,8 +113,8 @@ ticket_lifetime = ${TICKET_SECONDS}s\nrenew_lifetime = 1h\nclockskew = 5
   await scripts.release(long)
   t.equal(await outputOf(user, id), `${ada.name}\n`, 'a running job gets the renewed ticket')
 
-  const [ticket] = (await user.ask<{ items: CredentialJson[] }>('GET', '/api/v1/credentials')).body
-    .items
+  const [ticket] = (await user.request<{ items: CredentialJson[] }>('GET', '/api/v1/credentials'))
+    .body.items
   t.equal(
     Math.round((Date.parse(ticket?.endsAt ?? '') - signedInAt) / 600_000),
     6,

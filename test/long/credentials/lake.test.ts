@@ -92,12 +92,12 @@ t.test('unchanged clients of AWS read a real MinIO as their user', async (t) => 
     t.equal(await runJob(user, { script: inR }), 'of ada\ndenied\n')
 
     const schedule = { cron: '* * * * *', timeZone: 'UTC', request: { script } }
-    const { body } = await user.ask<{ id: string }>('POST', '/api/v1/schedules', schedule)
+    const { body } = await user.request<{ id: string }>('POST', '/api/v1/schedules', schedule)
     const { id } = await until(async () => {
-      const { items } = (await user.ask<{ items: JobJson[] }>('GET', '/api/v1/jobs')).body
+      const { items } = (await user.request<{ items: JobJson[] }>('GET', '/api/v1/jobs')).body
       return items.find((job) => job.schedule === body.id)
     })
-    await user.ask('DELETE', `/api/v1/schedules/${body.id}`)
+    await user.request('DELETE', `/api/v1/schedules/${body.id}`)
     t.equal(await outputOf(user, id), 'of ada\ndenied\n')
   })
 
@@ -174,7 +174,9 @@ t.test('unchanged clients of AWS read a real MinIO as their user', async (t) => 
       two.database.heal()
       await one.start()
       await until(() => Date.now() > Number(decodeJwt(first).exp) * 1000)
-      await until(async () => (await user.ask('GET', `${session.url}api/status`)).status === 200)
+      await until(
+        async () => (await user.request('GET', `${session.url}api/status`)).status === 200,
+      )
       t.equal(await inNotebook(), "b'of ada'\n")
 
       await atelier('user', 'lock', ada.name)

@@ -15,7 +15,7 @@ t.test('people select, move and copy files', async (t) => {
   const browser = await openBrowser(t)
   const { page, screenshot } = browser
   await browser.signIn(user)
-  const home = (await user.ask<{ path: string }>('GET', '/api/v1/files?limit=1')).body.path
+  const home = (await user.request<{ path: string }>('GET', '/api/v1/files?limit=1')).body.path
   const folder = await mkdtemp(join(home, 'file-actions-'))
   t.teardown(() => rm(folder, { recursive: true, force: true }))
   await mkdir(join(folder, 'archive'))

@@ -43,7 +43,8 @@ interface Opened extends SharedBrowser {
 /** Opens a new folder in the home directory of the account that runs the jobs. */
 async function openFolder(t: Test): Promise<Opened> {
   const shared = await sharedBrowser(t)
-  const home = (await shared.user.ask<{ path: string }>('GET', '/api/v1/files?limit=1')).body.path
+  const home = (await shared.user.request<{ path: string }>('GET', '/api/v1/files?limit=1')).body
+    .path
   const folder = await mkdtemp(join(home, 'browser-files-'))
   await chmod(folder, 0o777)
   t.teardown(() => rm(folder, { recursive: true, force: true }))
@@ -82,7 +83,7 @@ t.test('people browse, upload, rename and remove files, also by keyboard', async
   await page.getByRole('button', { name: 'Replace fit.R' }).click()
   await page.getByText('Uploaded 2 files').waitFor()
   t.equal(await readFile(join(folder, 'fit.R'), 'utf8'), 'newer')
-  const bin = await user.ask<{ items: { from: string }[] }>('GET', '/api/v1/files/bin')
+  const bin = await user.request<{ items: { from: string }[] }>('GET', '/api/v1/files/bin')
   t.ok(
     bin.body.items.some(({ from }) => from === join(folder, 'fit.R')),
     'the old file is in the bin',

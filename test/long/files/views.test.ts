@@ -37,7 +37,7 @@ const NOTEBOOK = {
 
 t.test('the page Files shows tables, notebooks and code', async (t) => {
   const { page, address, user, screenshot, errors } = await sharedBrowser(t)
-  const home = (await user.ask<{ path: string }>('GET', '/api/v1/files?limit=1')).body.path
+  const home = (await user.request<{ path: string }>('GET', '/api/v1/files?limit=1')).body.path
   const folder = await mkdtemp(join(home, 'file-views-'))
   t.teardown(() => rm(folder, { recursive: true, force: true }))
   await cp(new URL('../../web/files/samples', import.meta.url), folder, { recursive: true })

@@ -28,7 +28,7 @@ t.test('two nodes with one GPU each, and a node without', async (t) => {
   const user = await cluster.signIn(cluster.nodes[0] ?? first)
   await untilHolders(user, [null, null])
   await until(async () => {
-    const { body } = await user.ask<{ clusters: { nodeGpus?: { free: number } }[] }>(
+    const { body } = await user.request<{ clusters: { nodeGpus?: { free: number } }[] }>(
       'GET',
       '/api/v1/job-choices',
     )

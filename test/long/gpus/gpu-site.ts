@@ -10,7 +10,7 @@ export function localWith({ program }: StandInGpus) {
 }
 
 export async function dashboardOf(user: ApiUser): Promise<Partial<DashboardJson>> {
-  return (await user.ask<DashboardJson>('GET', '/api/v1/dashboard')).body
+  return (await user.request<DashboardJson>('GET', '/api/v1/dashboard')).body
 }
 
 /** Waits until the dashboard lists these holders of GPUs by their ids; null for a free GPU. */

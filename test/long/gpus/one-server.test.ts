@@ -54,7 +54,7 @@ t.test('a server with four GPUs', async (t) => {
 
   await t.test('without enough free GPUs, a session is refused and a job waits', async (t) => {
     const start = (gpus: number) =>
-      user.ask('POST', '/api/v1/sessions', { ide: 'jupyterlab', options: { gpus } })
+      user.request('POST', '/api/v1/sessions', { ide: 'jupyterlab', options: { gpus } })
     t.match(await start(2), { status: 409, body: { error: { code: 'GPUS_IN_USE' } } })
     t.match(await start(5), { status: 400, body: { error: { message: /at most 4 GPUs/ } } })
     await untilJob(user, job.id, { state: 'Pending', reason: 'Waiting for 2 free GPUs.' })
@@ -87,7 +87,8 @@ t.test('a server with four GPUs', async (t) => {
   await t.test('a session with a busy GPU is not idle, and its use is counted', async (t) => {
     await user.untilState(resting.id, 'Idle')
     await until(
-      async () => (await user.ask<UsageJson>('GET', '/api/v1/usage')).body.total.busyGpuHours > 0,
+      async () =>
+        (await user.request<UsageJson>('GET', '/api/v1/usage')).body.total.busyGpuHours > 0,
     )
     t.match(await user.session(busy.id), { state: 'Active', stopsAt: null })
     devices.use(0, 0)
@@ -101,7 +102,7 @@ t.test('a server with four GPUs', async (t) => {
       await untilHolders(user, holders)
       t.equal(await runInSession(user, resting, devices.probe), devices.seen([1, 2]))
       t.equal(await scripts.runs(script), 0)
-      await user.ask('DELETE', `/api/v1/sessions/${resting.id}`)
+      await user.request('DELETE', `/api/v1/sessions/${resting.id}`)
       await untilHolders(user, [busy.id, job.id, job.id, null])
       t.equal(
         await until(
@@ -110,7 +111,7 @@ t.test('a server with four GPUs', async (t) => {
         devices.seen([1, 2]),
       )
       await user.untilState(resting.id, 'Stopped')
-      t.match(await user.ask('POST', `/api/v1/sessions/${resting.id}/restart`), {
+      t.match(await user.request('POST', `/api/v1/sessions/${resting.id}/restart`), {
         status: 409,
         body: { error: { code: 'GPUS_IN_USE' } },
       })

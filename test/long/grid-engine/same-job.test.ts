@@ -24,7 +24,7 @@ const casesOn = (grid: GridEngine): Cases => ({
       files.filter((file) => file.includes('submission')),
       [],
     )
-    await bench.user.ask('POST', `/api/v1/jobs/${job.id}/stop`, { force: true })
+    await bench.user.request('POST', `/api/v1/jobs/${job.id}/stop`, { force: true })
     t.equal((await bench.result(job)).job.state, 'Killed')
   },
 

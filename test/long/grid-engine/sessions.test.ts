@@ -41,9 +41,9 @@ t.test('sessions and jobs on Grid Engine', async (t) => {
   await t.test('an app of the site runs as a job', async (t) => {
     const { id, url } = await user().start('notes')
     t.match((await echoOf(user(), url)).variables['JOB_ID'], /^\d+$/)
-    await user().ask('DELETE', `/api/v1/sessions/${id}`)
+    await user().request('DELETE', `/api/v1/sessions/${id}`)
     await user().untilState(id, 'Stopped')
-    await user().ask('DELETE', `/api/v1/sessions/${id}`)
+    await user().request('DELETE', `/api/v1/sessions/${id}`)
   })
 
   await t.test('JupyterLab runs a cell with the resources that the user has chosen', async () => {
@@ -83,7 +83,7 @@ t.test('sessions and jobs on Grid Engine', async (t) => {
     t.equal(await scripts.runs(held), 1)
     await page.goto(atelier.address)
     await page.getByText(/^Time limit: ends in \d+ minutes$/).waitFor()
-    await user().ask('DELETE', `/api/v1/sessions/${id}`)
+    await user().request('DELETE', `/api/v1/sessions/${id}`)
     await user().untilState(id, 'Stopped')
     await until(async () => (await queued()) === '')
   })

@@ -57,13 +57,16 @@ t.test('two nodes keep one audit log through an outage of Postgres and a kill', 
   await t.test('afterwards, every entry is there once', async (t) => {
     await until(
       async () =>
-        (await admin.at(two.address).ask('DELETE', `/api/v1/sessions/${session.id}?force=true`))
+        (await admin.at(two.address).request('DELETE', `/api/v1/sessions/${session.id}?force=true`))
           .status === 202,
     )
     await auditEntries(admin, { action: 'session.ended' })
     const script = join(await dataDirectory(t), 'fit.sh')
     await writeFile(script, 'exit 3', { mode: 0o755 })
-    await user.ask('POST', '/api/v1/jobs', { script, environment: { KEY: 'a-secret-of-the-job' } })
+    await user.request('POST', '/api/v1/jobs', {
+      script,
+      environment: { KEY: 'a-secret-of-the-job' },
+    })
     await auditEntries(admin, { action: 'job.ended' })
     const entries = await auditEntries(admin, { user: bob.name })
     // A busy node may answer 503, and the repeated request has an entry of its own.
@@ -117,7 +120,7 @@ t.test('two nodes keep one audit log through an outage of Postgres and a kill', 
 
   await t.test('other users cannot read it', async (t) => {
     for (const path of ['/api/v1/audit', '/api/v1/audit/export']) {
-      t.equal((await user.ask('GET', path)).status, 403)
+      t.equal((await user.request('GET', path)).status, 403)
     }
   })
 

@@ -18,7 +18,7 @@ t.test('users of a directory', async (t) => {
   const standing = (cookie: string) =>
     Promise.all(
       nodes.map(async (address) => {
-        const { status, body } = await new ApiUser({ address, cookie }).ask<{
+        const { status, body } = await new ApiUser({ address, cookie }).request<{
           user: string
           role: string
         }>('GET', '/api/v1/me')

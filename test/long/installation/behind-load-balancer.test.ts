@@ -39,7 +39,7 @@ const changed = {
 t.test('the page on keys changes the database password and the cluster key', async (t) => {
   const before = await site.ada()
   await site.follow('keys.md', { folder: FOLDER, values: changed })
-  t.equal((await before.ask('GET', '/api/v1/sessions')).status, 401)
+  t.equal((await before.request('GET', '/api/v1/sessions')).status, 401)
   await (await site.ada()).start('jupyterlab')
 })
 

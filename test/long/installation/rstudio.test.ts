@@ -181,7 +181,7 @@ t.test('another account uses that R in a job and as a kernel', async (t) => {
   await symlink(join(TEST_CACHE, 'ides', 'jupyter'), join(ides, 'jupyter'))
   const atelier = await startTestAtelier(t, [`ides.directory="${ides}"`])
   const user = await signIn(atelier.signInLink)
-  const { body } = await user.ask<{ items: VersionView[] }>('GET', '/api/v1/versions')
+  const { body } = await user.request<{ items: VersionView[] }>('GET', '/api/v1/versions')
   t.ok(body.items.some(({ id }) => id === ownR))
 
   const file = join(place, 'knit.R')

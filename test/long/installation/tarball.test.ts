@@ -65,7 +65,7 @@ t.test('the tarball depends only on packages with native binaries', async (t) =>
   })
 
   await t.test('messages use the command atelier, which npm installs', async (t) => {
-    const { body } = await user.ask('GET', '/api/v1/sign-in')
+    const { body } = await user.request('GET', '/api/v1/sign-in')
     t.match(body, { linkCommand: 'atelier sign-in' })
     const none = ['session', 'list', '--set', `data.directory=${place}/none`]
     const { stderr } = spawnSync(process.execPath, [program, ...none], { encoding: 'utf8' })

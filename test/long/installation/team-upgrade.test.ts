@@ -185,11 +185,11 @@ async function createSchedule(): Promise<void> {
     timeZone: 'UTC',
     request: { script: '/home/ada/report.sh', environment: { WAVE: VALUE } },
   }
-  const created = await ada.ask('POST', '/api/v1/schedules', body)
+  const created = await ada.request('POST', '/api/v1/schedules', body)
   if (created.status !== 201) throw new Error(JSON.stringify(created.body))
 }
 
 async function endedRuns(): Promise<readonly JobJson[]> {
-  const { body } = await ada.ask<{ items: readonly JobJson[] }>('GET', '/api/v1/jobs')
+  const { body } = await ada.request<{ items: readonly JobJson[] }>('GET', '/api/v1/jobs')
   return body.items.filter(({ endedAt }) => endedAt !== null)
 }

@@ -49,7 +49,7 @@ t.test('the doctor also checks sessions on a node without browser traffic', asyn
 t.test('the commands on the page restore a backup while sessions run', async (t) => {
   const [session] = sessions
   await site.follow('backup.md', { section: 'Backup', folder: FOLDER })
-  await ada.ask('PATCH', `/api/v1/sessions/${session?.id}`, { name: 'after the backup' })
+  await ada.request('PATCH', `/api/v1/sessions/${session?.id}`, { name: 'after the backup' })
   const [backup = ''] = await readdir(join(site.server('node-1').root, 'var/backups'))
   const values = { BACKUP: `/var/backups/${backup}` }
   await site.follow('backup.md', { section: 'Restore', folder: FOLDER, values })
@@ -61,10 +61,10 @@ t.test('the commands on the page restore a backup while sessions run', async (t)
 
 t.test('the commands on the page drain, undrain and remove a node', async (t) => {
   const there = sessions.find(({ node }) => node === 'node-2')
-  await ada.ask('DELETE', `/api/v1/sessions/${there?.id}`)
+  await ada.request('DELETE', `/api/v1/sessions/${there?.id}`)
   await site.follow('nodes.md', { section: 'Drain', folder: FOLDER })
   await site.follow('nodes.md', { section: 'Remove a node', folder: FOLDER })
-  const { body } = await ada.ask<{ items: readonly { name: string }[] }>('GET', '/api/v1/nodes')
+  const { body } = await ada.request<{ items: readonly { name: string }[] }>('GET', '/api/v1/nodes')
   t.strictSame(
     body.items.map(({ name }) => name),
     ['node-1'],

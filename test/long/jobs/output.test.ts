@@ -14,8 +14,8 @@ const { cluster, one, two, scripts, at } = await jobCluster()
 async function close(t: Test, node: TestNode): Promise<void> {
   const path = `/api/v1/nodes/${node.name}`
   // On a busy machine, a node that has just returned may respond with 503.
-  await until(async () => (await at(node).ask('POST', `${path}/drain`)).status === 200)
-  t.teardown(() => at(node).ask('POST', `${path}/undrain`))
+  await until(async () => (await at(node).request('POST', `${path}/drain`)).status === 200)
+  t.teardown(() => at(node).request('POST', `${path}/undrain`))
 }
 
 t.test('a node reads job output and usage from the node that stores them', async (t) => {
@@ -35,7 +35,7 @@ t.test('a node reads job output and usage from the node that stores them', async
   t.equal(answer.headers.get('content-disposition'), `attachment; filename="Gro-e-1-${job.id}.txt"`)
   const whole = Buffer.from(await (await there.fetch(`${path}/output`)).arrayBuffer())
   t.equal(await answer.text(), whole.subarray(4).toString())
-  t.match(await there.ask('GET', '/api/v1/jobs/nosuchjob000/lines'), {
+  t.match(await there.request('GET', '/api/v1/jobs/nosuchjob000/lines'), {
     status: 404,
     body: { error: { code: 'JOB_NOT_FOUND' } },
   })
@@ -43,7 +43,10 @@ t.test('a node reads job output and usage from the node that stores them', async
   const held = await scripts.held('held.sh')
   const used = await submit(user, { script: held })
   await until(async () => {
-    const { body } = await there.ask<{ samples: unknown[] }>('GET', `/api/v1/jobs/${used.id}/usage`)
+    const { body } = await there.request<{ samples: unknown[] }>(
+      'GET',
+      `/api/v1/jobs/${used.id}/usage`,
+    )
     return body.samples.length > 0
   })
   await scripts.release(held)
@@ -65,7 +68,7 @@ t.test('a node reads job output and usage from the node that stores them', async
   await two.die()
   t.teardown(() => two.revive())
   const refused = await until(async () => {
-    const told = await there.ask<{ error: { code: string; message: string } }>(
+    const told = await there.request<{ error: { code: string; message: string } }>(
       'GET',
       `${path}/lines`,
     )
@@ -75,7 +78,7 @@ t.test('a node reads job output and usage from the node that stores them', async
     code: 'NODE_UNREACHABLE',
     message: /stores the output of this job/,
   })
-  t.match(await there.ask('GET', path), { status: 200 }, 'the job itself is still available')
+  t.match(await there.request('GET', path), { status: 200 }, 'the job itself is still available')
 })
 
 t.test('job output stays complete and live if the node is killed', async (t) => {
@@ -93,15 +96,18 @@ async function readsAll(t: Tap, user: ApiUser, path: string): Promise<void> {
   }
   // The node of the job may learn slightly later than other nodes that the job has ended.
   const body = await until(async () => {
-    const told = (await user.ask<Lines>('GET', `${path}/lines`)).body
+    const told = (await user.request<Lines>('GET', `${path}/lines`)).body
     return told.complete ? told : undefined
   })
   t.equal(body.total, 6)
   t.ok(body.lines.some(({ text, type }) => text === 'zwei Äpfel' && type === 'stderr'))
   t.ok(body.lines.some(({ text, type }) => text === 'last' && type === 'stdout'))
-  const found = await user.ask('GET', `${path}/search?text=${encodeURIComponent('ÄPFEL')}`)
+  const found = await user.request('GET', `${path}/search?text=${encodeURIComponent('ÄPFEL')}`)
   t.match(found.body, strictly({ matches: [{ text: 'zwei Äpfel' }], next: null }))
-  const none = await user.ask('GET', `${path}/search?case=true&text=${encodeURIComponent('ÄPFEL')}`)
+  const none = await user.request(
+    'GET',
+    `${path}/search?case=true&text=${encodeURIComponent('ÄPFEL')}`,
+  )
   t.match(none.body, strictly({ matches: [], next: null }))
   let text = ''
   await followToEnd(
@@ -111,7 +117,7 @@ async function readsAll(t: Tap, user: ApiUser, path: string): Promise<void> {
   )
   const whole = await (await user.fetch(`${path}/output`)).text()
   t.equal(text, whole)
-  t.match(await user.ask('GET', `${path}/usage`), { status: 200 })
+  t.match(await user.request('GET', `${path}/usage`), { status: 200 })
 }
 
 type Tap = Pick<typeof t, 'match' | 'ok' | 'equal'>

@@ -19,7 +19,7 @@ async function create(changes: object): Promise<ScheduleJson> {
   const body = { cron: CRON, overlap: 'allow', request, ...changes }
   // An earlier test may have just restarted the Launcher.
   const answer = await until(async () => {
-    const each = await user.ask<ScheduleJson>('POST', '/api/v1/schedules', body)
+    const each = await user.request<ScheduleJson>('POST', '/api/v1/schedules', body)
     return each.status !== 503 && each
   })
   if (answer.status !== 201) throw new Error(`${answer.status} ${JSON.stringify(answer.body)}`)
@@ -58,7 +58,7 @@ t.test('each scheduled time runs one job, even if a node is killed at that time'
   const before = (await ticksOf(id)).length
   await until(async () => (await ticksOf(id)).length >= before + 2)
   await killed.start()
-  const paused = await user.ask<ScheduleJson>('PATCH', `/api/v1/schedules/${id}`, {
+  const paused = await user.request<ScheduleJson>('PATCH', `/api/v1/schedules/${id}`, {
     enabled: false,
   })
   t.match(paused.body, { enabled: false, nextAt: null, lastProblem: null })
@@ -70,15 +70,15 @@ t.test('each scheduled time runs one job, even if a node is killed at that time'
   })
   t.equal(await scripts.runs(script), ticks.length, 'each job ran once')
   t.same(await ticksOf(id), ticks, 'a paused schedule starts nothing')
-  t.equal((await user.ask('DELETE', `/api/v1/schedules/${id}`)).status, 204)
-  t.equal((await user.ask('GET', `/api/v1/schedules/${id}`)).status, 404)
+  t.equal((await user.request('DELETE', `/api/v1/schedules/${id}`)).status, 204)
+  t.equal((await user.request('GET', `/api/v1/schedules/${id}`)).status, 404)
 })
 
 t.test('a schedule is validated on creation and can be run manually', async (t) => {
   const refuse = async (changes: object, said: RegExp) => {
     const request = { script, name: 'x', ...(changes as { request?: object }).request }
     const body = { cron: '0 0 * * *', ...changes, request }
-    const { body: error, status } = await user.ask('POST', '/api/v1/schedules', body)
+    const { body: error, status } = await user.request('POST', '/api/v1/schedules', body)
     t.ok(status >= 400, said.source)
     t.match(JSON.stringify(error), said)
   }
@@ -103,7 +103,7 @@ t.test('a schedule is validated on creation and can be run manually', async (t) 
   t.notMatch(JSON.stringify(made), /secret/)
   const named = await create({ cron: ' @daily', timeZone: ' Europe/Berlin ' })
   t.match(named, { cron: '0 0 * * *', timeZone: 'Europe/Berlin' })
-  await user.ask('DELETE', `/api/v1/schedules/${named.id}`)
+  await user.request('DELETE', `/api/v1/schedules/${named.id}`)
   const repeated = async () => {
     const response = await user.fetch('/api/v1/schedules', {
       method: 'POST',
@@ -115,8 +115,8 @@ t.test('a schedule is validated on creation and can be run manually', async (t) 
   const [first, second] = await Promise.all([repeated(), repeated()])
   t.equal(second, first, 'repeated requests create one schedule')
   t.equal(await repeated(), first)
-  await user.ask('DELETE', `/api/v1/schedules/${first}`)
-  const renamed = await user.ask<ScheduleJson>('PATCH', `/api/v1/schedules/${made.id}`, {
+  await user.request('DELETE', `/api/v1/schedules/${first}`)
+  const renamed = await user.request<ScheduleJson>('PATCH', `/api/v1/schedules/${made.id}`, {
     name: 'Daily',
     request: { args: ['--all'] },
   })
@@ -129,25 +129,30 @@ t.test('a schedule is validated on creation and can be run manually', async (t) 
     }),
   )
   const environment = { MORE: 'x', KEY: null, ALSO: 'y' }
-  const changed = await user.ask<ScheduleJson>('PATCH', `/api/v1/schedules/${made.id}`, {
+  const changed = await user.request<ScheduleJson>('PATCH', `/api/v1/schedules/${made.id}`, {
     request: { environment: { MORE: '1' } },
   })
   t.same(new Set(changed.body.request.environmentNames), new Set(['KEY', 'MORE']))
-  const less = await user.ask<ScheduleJson>('PATCH', `/api/v1/schedules/${made.id}`, {
+  const less = await user.request<ScheduleJson>('PATCH', `/api/v1/schedules/${made.id}`, {
     request: { environment },
   })
   t.same(new Set(less.body.request.environmentNames), new Set(['MORE', 'ALSO']))
   const before = await scripts.runs(script)
-  const job = await user.ask<JobJson>('POST', `/api/v1/schedules/${made.id}/run`)
+  const job = await user.request<JobJson>('POST', `/api/v1/schedules/${made.id}/run`)
   t.match(job, strictly({ status: 201, body: { schedule: made.id, tick: null, args: ['--all'] } }))
   await until(async () => (await scripts.runs(script)) === before + 1)
-  const list = await user.ask<{ items: ScheduleJson[]; most: number }>('GET', '/api/v1/schedules')
+  const list = await user.request<{ items: ScheduleJson[]; most: number }>(
+    'GET',
+    '/api/v1/schedules',
+  )
   t.match(list.body, { most: 3, shortestIntervalSeconds: 1 })
   t.match(
     list.body.items.find(({ id }) => id === made.id),
     { lastJob: job.body.id, lastAt: null },
   )
-  while ((await user.ask<{ items: unknown[] }>('GET', '/api/v1/schedules')).body.items.length < 3)
+  while (
+    (await user.request<{ items: unknown[] }>('GET', '/api/v1/schedules')).body.items.length < 3
+  )
     await create({ cron: '0 0 * * *' })
   await refuse({}, /LIMIT_REACHED.*You have 3 schedules/)
 })

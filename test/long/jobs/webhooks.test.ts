@@ -45,7 +45,7 @@ const hook = (path: string): string => `http://${host}${path}`
 const gotAt = (path: string): readonly Got[] => got.filter((each) => each.path === path)
 
 async function secret(method: 'GET' | 'POST' = 'GET'): Promise<Buffer> {
-  const { body } = await user.ask<{ secret: string }>(method, '/api/v1/webhook-secret')
+  const { body } = await user.request<{ secret: string }>(method, '/api/v1/webhook-secret')
   t.match(body.secret, /^whsec_[A-Za-z0-9+/]{43}=$/)
   return Buffer.from(body.secret.slice('whsec_'.length), 'base64')
 }
@@ -61,7 +61,7 @@ function isSignedBy(key: Buffer, { headers, body }: Got): boolean {
 }
 
 async function deliveriesOf(job: string): Promise<Deliveries['items']> {
-  return (await user.ask<Deliveries>('GET', `/api/v1/jobs/${job}/webhook`)).body.items
+  return (await user.request<Deliveries>('GET', `/api/v1/jobs/${job}/webhook`)).body.items
 }
 
 t.test('the webhook of an ended job is signed and contains no secrets', async (t) => {

@@ -97,7 +97,7 @@ function untilPods(condition: () => Promise<boolean>): Promise<boolean> {
 /** Repeats a request while the helper is starting, as clients do. */
 function answered<T>(user: ApiUser, path: string): Promise<T> {
   return until(async () => {
-    const { status, body } = await user.ask<T & { error?: { pending?: true } }>(
+    const { status, body } = await user.request<T & { error?: { pending?: true } }>(
       'GET',
       `/api/v1${path}`,
     )
@@ -188,7 +188,7 @@ t.test('the helper gives way to a session that waits for room', async (t) => {
   await untilPods(async () => (await podsIn('Running')).length === 0)
   await setRoom(true)
   t.match(await atTwo.untilState(id, 'Active'), { cluster: 'pods' })
-  await atTwo.ask('DELETE', `/api/v1/sessions/${id}`)
+  await atTwo.request('DELETE', `/api/v1/sessions/${id}`)
   await atTwo.untilState(id, 'Stopped')
 })
 

@@ -97,7 +97,7 @@ t.test('the steps of the page work on a server that has IDEs of its own', async 
 
 t.test('the session runs in a pod, and the page Files shows what it writes', async (t) => {
   const ada = await site.ada()
-  const { body } = await ada.ask<{ items: readonly SessionAnswer[] }>('GET', '/api/v1/sessions')
+  const { body } = await ada.request<{ items: readonly SessionAnswer[] }>('GET', '/api/v1/sessions')
   const kernel = await startKernel(ada, body.items[0]?.url ?? '')
   const pod = await kernel.run(
     'import socket; open("note.txt", "w").close(); print(socket.gethostname())',
@@ -106,11 +106,11 @@ t.test('the session runs in a pod, and the page Files shows what it writes', asy
   const page = await ada.fetch(`${body.items[0]?.url}lab`)
   t.match(await page.text(), 'jupyterlab-jupytext', 'the image has its JUPYTER_PACKAGES')
   const folder = await until(async () => {
-    const answer = await ada.ask<FolderPage>('GET', '/api/v1/files?hidden=false')
+    const answer = await ada.request<FolderPage>('GET', '/api/v1/files?hidden=false')
     return answer.status !== 503 && answer.body
   })
   t.ok(folder.entries.some(({ name }) => name === 'note.txt'))
-  const versions = await ada.ask<{ items?: readonly { language: string }[] }>(
+  const versions = await ada.request<{ items?: readonly { language: string }[] }>(
     'GET',
     '/api/v1/versions',
   )
@@ -123,7 +123,7 @@ t.test('the session runs in a pod, and the page Files shows what it writes', asy
 t.test('the reload has applied the new setting', async () => {
   const ada = await site.ada()
   await until(async () => {
-    const { body } = await ada.ask<{ clusters: readonly { maxCpus: number | null }[] }>(
+    const { body } = await ada.request<{ clusters: readonly { maxCpus: number | null }[] }>(
       'GET',
       '/api/v1/session-choices',
     )

@@ -104,7 +104,7 @@ t.test('the end of a pod', async (t) => {
     await remove(await podOf('slow.sh'))
     const reason = 'The pod of the job was deleted in Kubernetes. Its program is shutting down.'
     await untilJob(user, id, { state: 'Running', reason })
-    await user.ask('POST', `/api/v1/jobs/${id}/stop`, { force: true })
+    await user.request('POST', `/api/v1/jobs/${id}/stop`, { force: true })
     await untilJob(user, id, { state: 'Killed' })
   })
 

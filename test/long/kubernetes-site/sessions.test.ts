@@ -22,7 +22,7 @@ t.test('sessions and jobs in a strict namespace without homes', async (t) => {
     until(async () => (await kubectl('get', 'pods,services,secrets')) === '')
 
   await t.test('a job gets a declared GPU as soon as a node has one', async (t) => {
-    const { body } = await user.ask('GET', '/api/v1/session-choices')
+    const { body } = await user.request('GET', '/api/v1/session-choices')
     t.match(body, strictly({ clusters: [{ gpus: [] }, { gpus: [{ type: 'big', max: 2 }] }] }))
     const script = await scripts.write('gpu.sh', 'true')
     const { id } = await submit(user, {
@@ -69,7 +69,7 @@ t.test('sessions and jobs in a strict namespace without homes', async (t) => {
       await until(async () => (await user.session(session.id)).reason?.includes('is temporary'))
       t.match(await kubectl('get', 'services'), /atelier-/)
       await page.close()
-      await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+      await user.request('DELETE', `/api/v1/sessions/${session.id}`)
       await user.untilState(session.id, 'Stopped')
       await untilNothingLeft()
     },

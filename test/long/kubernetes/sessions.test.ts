@@ -98,7 +98,7 @@ t.test('a session in a pod', async (t) => {
 
   await t.test('leaves no secrets in Kubernetes and in logs', async (t) => {
     const whileRunning = await textsOf(namespace, [])
-    await there.ask('DELETE', `/api/v1/sessions/${session.id}`)
+    await there.request('DELETE', `/api/v1/sessions/${session.id}`)
     await there.untilState(session.id, 'Stopped')
     await until(async () => !(await kubectl('get', 'pods')).includes(pod))
     const logs = cluster.nodes.flatMap((node) =>
@@ -116,7 +116,7 @@ t.test('a session in a pod', async (t) => {
   })
 
   await t.test('starts again at its address, in a new pod', async (t) => {
-    t.match(await there.ask('POST', `/api/v1/sessions/${session.id}/restart`), { status: 202 })
+    t.match(await there.request('POST', `/api/v1/sessions/${session.id}/restart`), { status: 202 })
     const again = await there.untilState(session.id, 'Active', START_LIMIT)
     t.match(again, { url: session.url, cluster: 'pods' })
     const host = await (await startKernel(there, session.url)).run(where)

@@ -118,7 +118,7 @@ async function signIn(name: string): Promise<ApiUser> {
 }
 
 async function stop(user: ApiUser, id: string): Promise<void> {
-  await user.ask('DELETE', `/api/v1/sessions/${id}`)
+  await user.request('DELETE', `/api/v1/sessions/${id}`)
   await user.untilState(id, 'Stopped')
 }
 

@@ -35,7 +35,7 @@ await t.test('processes that the user’s systemd moves return to their job', as
   await until(async () => (await run(scopes)) === '4')
   await until(() => areAll('1001 1002', /atelier-jobs-/))
   t.ok(await areAll('2001 2002', /user@\d+\.service/), 'those of a plain login stay')
-  await ann.ask('POST', `/api/v1/jobs/${job.id}/stop`)
+  await ann.request('POST', `/api/v1/jobs/${job.id}/stop`)
   await job.ended()
   t.equal(await cgroups('1001 1002'), '')
 })
@@ -68,7 +68,7 @@ await t.test('without controllers, doctor and session say that limits do not hol
   const bob = await signIn('bob')
   const { id } = await bob.start('ssh')
   t.match(await until(async () => (await bob.session(id)).reason ?? undefined), said)
-  await bob.ask('DELETE', `/api/v1/sessions/${id}`)
+  await bob.request('DELETE', `/api/v1/sessions/${id}`)
 })
 
 await t.test('a shutdown waits while R saves its workspace, also without a node', async (t) => {

@@ -90,7 +90,7 @@ await t.test('a job with a nice value yields to one with a limit of processors',
   })
   t.ok(nice < cpus / 2, `${nice} s against ${cpus} s`)
   for (const [index, job] of jobs.entries()) {
-    await users[names[index] ?? 'cpus'].ask('POST', `/api/v1/jobs/${job.id}/stop`)
+    await users[names[index] ?? 'cpus'].request('POST', `/api/v1/jobs/${job.id}/stop`)
     t.ok(Number((await job.ended()).cpuSeconds) >= (before[index] ?? 0), 'usage counts it')
   }
 })
@@ -99,7 +99,7 @@ await t.test('a session keeps its limit and its IDE', async (t) => {
   const user = users.memory
   const { id } = await user.start('web', 'Active', { name: 'web' })
   const wanted = { name: 'laptop', scopes: ['read', 'sessions', 'ssh'], expiresInDays: 1 }
-  const { token } = (await user.ask<{ token: string }>('POST', '/api/v1/tokens', wanted)).body
+  const { token } = (await user.request<{ token: string }>('POST', '/api/v1/tokens', wanted)).body
   const env = { ATELIER_ADDRESS: user.address, ATELIER_TOKEN: token, HOME: await dataDirectory(t) }
   const ssh = async (input: string) =>
     (await execa(process.execPath, [MAIN, 'ssh', 'web', '--', 'bash', '-s'], { env, input })).stdout

@@ -151,7 +151,7 @@ await t.test('an owner hears of a lapsed connection, a deadline and a lost serve
     `insert into atelier.kept_credentials (user_name, name, ends_at) values ($1, 'git', now())`,
     [job.user],
   )
-  await user.ask('POST', `/api/v1/nodes/${job.node}/drain`, {
+  await user.request('POST', `/api/v1/nodes/${job.node}/drain`, {
     deadline: new Date(Date.now() + 3_600_000),
     reason: 'New kernel',
   })

@@ -20,7 +20,7 @@ const user = atOld.at(added.address)
 await untilOwnAnswers(user)
 await untilAllSeeAll(user, { ...cluster, nodes: [old, added] })
 const drain = (name: string, body: object) =>
-  user.ask<NodeJson>('POST', `/api/v1/nodes/${name}/drain`, body)
+  user.request<NodeJson>('POST', `/api/v1/nodes/${name}/drain`, body)
 const now = () => ({ deadline: new Date().toISOString() })
 
 await t.test('a mistaken deadline is refused, and drains nothing', async (t) => {
@@ -38,7 +38,7 @@ await t.test('a node of the last release respects deadlines, also its own', asyn
   const { id } = await user.start('jupyterlab', 'Active', { node: old.name })
   const resumedOn = (node: string) =>
     until(async () => {
-      const { body } = await user.ask<SessionJson>('GET', `/api/v1/sessions/${id}`)
+      const { body } = await user.request<SessionJson>('GET', `/api/v1/sessions/${id}`)
       return body.node === node && body.resumed !== undefined
     })
   await drain(old.name, now())
@@ -50,12 +50,14 @@ await t.test('a node of the last release respects deadlines, also its own', asyn
     ['sessions', { ide: 'jupyterlab' }],
     [`sessions/${id}/restart`, undefined],
   ] as const)
-    t.match((await atOld.ask('POST', `/api/v1/${path}`, body)).body, { error: { code: 'NO_NODE' } })
+    t.match((await atOld.request('POST', `/api/v1/${path}`, body)).body, {
+      error: { code: 'NO_NODE' },
+    })
   const script = await (await JobScripts.in(await dataDirectory(t))).write('late.sh', 'true')
   const job = await submit(atOld, { script })
 
   const openedAt = Date.now()
-  await atOld.ask('POST', `/api/v1/nodes/${old.name}/undrain`)
+  await atOld.request('POST', `/api/v1/nodes/${old.name}/undrain`)
   await resumedOn(old.name)
   const { startedAt, node } = await untilJob(atOld, job.id, { state: 'Finished' }, WAIT_LIMIT_MS)
   t.equal(node, old.name)

@@ -19,7 +19,7 @@ const drain = (node: string, more: string) =>
 const ofBob = async <T>(what: string) =>
   (JSON.parse(await on('node-1', `atelier ${what} --user bob --json`)) as { items: T[] }).items
 const deadlineOf = async (node: string) => {
-  const { body } = await ada.ask<{ items?: NodeJson[] }>('GET', '/api/v1/nodes')
+  const { body } = await ada.request<{ items?: NodeJson[] }>('GET', '/api/v1/nodes')
   return body.items?.find(({ name }) => name === node)?.deadline?.at
 }
 const runsOfBob = () => ofBob<JobJson>('job list --limit 200')
@@ -148,7 +148,7 @@ await t.test(
     await untilJob(ada, long.id, { reason: DOES_NOT_FIT }, WAIT_LIMIT_MS)
     const late = await ada.start('ssh')
     t.match(await user.read(late), { node: 'node-1', maintenance: { canMove: false } })
-    await ada.ask('DELETE', `/api/v1/sessions/${late.id}`)
+    await ada.request('DELETE', `/api/v1/sessions/${late.id}`)
     const check = await user.work('single')
 
     await drain('node-1', '--deadline now --wait')

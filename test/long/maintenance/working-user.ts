@@ -58,7 +58,7 @@ export async function workingUser(t: Test, site: Awaited<ReturnType<typeof reboo
   await code.goto(ada.address + sessions.vscode.url)
 
   const read = async ({ id }: { id: string }) =>
-    (await ada.ask<SessionJson>('GET', `/api/v1/sessions/${id}`)).body
+    (await ada.request<SessionJson>('GET', `/api/v1/sessions/${id}`)).body
   const file = (name: string) => readFileSync(join(homes, 'ada', name), 'utf8')
   const untilTerminal = (pattern: RegExp) =>
     until(async () => pattern.test(await on('workstation', 'cat terminal')))

@@ -42,7 +42,7 @@ t.test(
 
     const jupyter = await user.start('jupyterlab')
     const notebook = `${jupyter.url}api/contents/signed.ipynb`
-    await user.ask('PUT', notebook, { type: 'notebook', content: NOTEBOOK })
+    await user.request('PUT', notebook, { type: 'notebook', content: NOTEBOOK })
     const kernel = await startKernel(user, jupyter.url)
     await kernel.run(
       `h = get_ipython().history_manager; h.store_inputs(1, 'kept = 1'); h.writeout_cache()`,
@@ -66,7 +66,7 @@ t.test(
 
     await stop(jupyter)
     await startAgain(jupyter)
-    const { body } = await user.ask<{ content: typeof NOTEBOOK }>('GET', notebook)
+    const { body } = await user.request<{ content: typeof NOTEBOOK }>('GET', notebook)
     t.equal(body.content.cells[0]?.metadata.trusted, true, 'the notebook stays trusted')
     const next = await startKernel(user, jupyter.url)
     t.match(

@@ -56,7 +56,8 @@ const ann = await until(() =>
   }),
 )
 
-const listed = (user: ApiUser) => user.ask<{ entries: { name: string }[] }>('GET', '/api/v1/files')
+const listed = (user: ApiUser) =>
+  user.request<{ entries: { name: string }[] }>('GET', '/api/v1/files')
 /** The guest is so slow that a file server may miss the time limit of its start. */
 const namesOf = async (user: ApiUser) =>
   (await until(async () => (await listed(user)).body.entries)).map(({ name }) => name)
@@ -83,7 +84,7 @@ async function upload(name: string, body: string): Promise<void> {
  */
 const download = () =>
   until(async () => {
-    const response = await ann.ask<{ error?: { code: string } }>('GET', output)
+    const response = await ann.request<{ error?: { code: string } }>('GET', output)
     return response.body.error?.code !== 'DATABASE_UNAVAILABLE' && response
   })
 
@@ -103,7 +104,7 @@ await t.test('with root squash, two sessions, the page Files and a job work', as
   await upload('count.sh', `exec python3 count.py ${signs}/resumed\n`)
   job = (await submit(ann, { kind: 'shell', script: join(home, 'count.sh') })).id
   output = `/api/v1/jobs/${job}/output`
-  await until(async () => String((await ann.ask('GET', output)).body).startsWith('1\n2\n'))
+  await until(async () => String((await ann.request('GET', output)).body).startsWith('1\n2\n'))
 })
 
 await t.test('the doctor names the file server', async (t) => {
@@ -145,7 +146,7 @@ await t.test('a stopped file server holds up only the work on it', async (t) => 
   const session = await bob.start('jupyterlab')
   await runInSession(bob, session, 'touch ~/own')
   t.ok((await namesOf(bob)).includes('own'))
-  await bob.ask('DELETE', `/api/v1/sessions/${session.id}`)
+  await bob.request('DELETE', `/api/v1/sessions/${session.id}`)
   await bob.untilState(session.id, 'Stopped')
 
   const [files, refused, found] = await Promise.all([
@@ -188,5 +189,5 @@ await t.test('afterwards the sessions continue, and the output of the job is who
     numbers,
     numbers.map((_, at) => at + 1),
   )
-  t.equal((await ann.ask<string>('GET', output)).body, `${counted}end\n`)
+  t.equal((await ann.request<string>('GET', output)).body, `${counted}end\n`)
 })

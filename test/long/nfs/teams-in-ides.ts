@@ -46,13 +46,13 @@ const [owner, editor, reader, stranger] = [
 ]
 const folder = join(mounted, 'teams/lab')
 await until(
-  async () => (await owner.user.ask('POST', '/api/v1/teams', { name: 'lab' })).status === 201,
+  async () => (await owner.user.request('POST', '/api/v1/teams', { name: 'lab' })).status === 201,
 )
 for (const [{ name }, role] of [
   [editor, 'editor'],
   [reader, 'reader'],
 ] as const) {
-  await owner.user.ask('PUT', `/api/v1/teams/lab/members/${name}`, { role })
+  await owner.user.request('PUT', `/api/v1/teams/lab/members/${name}`, { role })
 }
 await until(async () => (await runAs(reader, ['test', '-r', folder])).exitCode === 0)
 await runAs(owner, [
@@ -87,21 +87,21 @@ for (const [title, member, expected] of [
   ['a stranger', stranger, ''],
 ] as const) {
   const { user, home } = member
-  const stop = (id: string) => user.ask('DELETE', `/api/v1/sessions/${id}?force=true`)
+  const stop = (id: string) => user.request('DELETE', `/api/v1/sessions/${id}?force=true`)
 
   await t.test(`${title} has this role in a shell and in a job`, async (t) => {
     t.equal((await runAs(member, ['sh', '-c', `exec 2>/dev/null; ${TRY}`])).output, expected)
     writeFileSync(join(home, 'try.sh'), `exec 2>/dev/null; ${TRY}`, { mode: 0o755 })
     const { id } = await submit(user, { script: join(mounted, member.name, 'try.sh') })
     await untilJob(user, id, { state: 'Finished' }, WAIT_LIMIT_MS)
-    t.equal((await user.ask<string>('GET', `/api/v1/jobs/${id}/output`)).body.trim(), expected)
+    t.equal((await user.request<string>('GET', `/api/v1/jobs/${id}/output`)).body.trim(), expected)
   })
 
   await t.test(`${title} has this role in JupyterLab`, async (t) => {
     await runAs(member, ['ln', '-s', folder, join(mounted, member.name, 'lab')])
     const session = await user.start('jupyterlab')
     const works = async (method: string, name: string, body?: object) =>
-      (await user.ask(method, `${session.url}api/contents/lab/${name}`, body)).status < 300
+      (await user.request(method, `${session.url}api/contents/lab/${name}`, body)).status < 300
     const saves = (name: string) => works('PUT', name, { type: 'notebook', content: NOTEBOOK })
     const found = [await works('GET', 'a.ipynb'), await saves('a.ipynb'), await saves('new.ipynb')]
     t.strictSame(found, [member !== stranger, member === editor, member === editor])

@@ -24,7 +24,7 @@ t.test('new sessions are spread evenly, and a drained node gets none', async (t)
 
   for (const by of ['the API', 'the command line'] as const) {
     if (by === 'the API') {
-      const { status, body } = await user.ask('POST', '/api/v1/nodes/node-2/drain')
+      const { status, body } = await user.request('POST', '/api/v1/nodes/node-2/drain')
       t.match({ status, body }, { status: 200, body: { name: 'node-2', draining: true } })
     } else {
       t.match(await cli.json('node', 'drain', 'node-2'), { name: 'node-2', draining: true })
@@ -42,7 +42,7 @@ t.test('new sessions are spread evenly, and a drained node gets none', async (t)
     t.equal((await placed(cluster))['node-2'], 2, 'the database shows no new session either')
     await Promise.all(answers.map(({ body }) => end(user, body)))
     if (by === 'the API') {
-      const { body } = await user.ask('POST', '/api/v1/nodes/node-2/undrain')
+      const { body } = await user.request('POST', '/api/v1/nodes/node-2/undrain')
       t.match(body, { name: 'node-2', draining: false })
     } else {
       t.match(await cli.json('node', 'undrain', 'node-2'), { name: 'node-2', draining: false })
@@ -52,7 +52,7 @@ t.test('new sessions are spread evenly, and a drained node gets none', async (t)
   const after = await Promise.all(sessions.map((session) => told(user, session)))
   t.strictSame(after, before, 'existing sessions keep running')
 
-  const drain = (name: string) => user.ask('POST', `/api/v1/nodes/${name}/drain`)
+  const drain = (name: string) => user.request('POST', `/api/v1/nodes/${name}/drain`)
   for (const name of ['node-1', 'node-3']) await drain(name)
   await until(async () => (await startAt(user, three)).body.node === 'node-2')
   await drain('node-2')
@@ -76,7 +76,7 @@ t.test('a node that has shut down is offline and can be removed', async (t) => {
   const [one, two, three] = nodes
   const since = nodes.map((node) => node.log().length)
   const cli = await commandLine(t.testdirName, user, one)
-  const refused = await user.ask('DELETE', '/api/v1/nodes/node-3')
+  const refused = await user.request('DELETE', '/api/v1/nodes/node-3')
   t.match(refused, { status: 409, body: { error: { code: 'NODE_ONLINE' } } })
   const { code, stderr } = await cli.run('node', 'remove', 'node-3')
   t.match({ code, stderr }, { code: 1, stderr: /This node is online/ })
@@ -105,7 +105,7 @@ t.test('a node that has shut down is offline and can be removed', async (t) => {
       `${node.name} does not list the removed node`,
     )
   }
-  t.match(await user.ask('DELETE', '/api/v1/nodes/node-3'), { status: 404 })
+  t.match(await user.request('DELETE', '/api/v1/nodes/node-3'), { status: 404 })
 
   await three.start()
   await untilAllSeeAll(user, cluster)
@@ -116,19 +116,19 @@ t.test('a node that has shut down is offline and can be removed', async (t) => {
 async function commandLine(directory: string, user: ApiUser, node: TestNode): Promise<TestCli> {
   const scopes = ['read', 'sessions', 'admin']
   const wanted = { name: 'drain', scopes, expiresInDays: 1 }
-  const { status, body } = await user.ask<{ token: string }>('POST', '/api/v1/tokens', wanted)
+  const { status, body } = await user.request<{ token: string }>('POST', '/api/v1/tokens', wanted)
   if (status !== 201) throw new Error(`POST tokens: ${status} ${JSON.stringify(body)}`)
   const environment = { ATELIER_ADDRESS: node.address, ATELIER_TOKEN: body.token }
   return new TestCli({ directory, environment })
 }
 
 function startAt(user: ApiUser, { address }: TestNode) {
-  return user.at(address).ask<SessionAnswer>('POST', '/api/v1/sessions', JUPYTERLAB)
+  return user.at(address).request<SessionAnswer>('POST', '/api/v1/sessions', JUPYTERLAB)
 }
 
 /** Stops a session and waits until it has stopped. */
 async function end(user: ApiUser, { id }: Pick<SessionAnswer, 'id'>): Promise<void> {
-  await until(async () => (await user.ask('DELETE', `/api/v1/sessions/${id}`)).status === 202)
+  await until(async () => (await user.request('DELETE', `/api/v1/sessions/${id}`)).status === 202)
   await user.untilState(id, 'Stopped')
 }
 

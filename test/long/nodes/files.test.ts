@@ -22,7 +22,7 @@ t.test('an upload that began at one node continues at another', async (t) => {
     status: 200,
     body: { offset: 9 * MIB, path: null },
   })
-  const state = await two.ask<{ offset: number }>('GET', addressOf(path))
+  const state = await two.request<{ offset: number }>('GET', addressOf(path))
   t.equal(state.body.offset, 8 * MIB, 'the other node knows what has certainly reached the disk')
   t.match(await upload(two, { path, data, from: state.body.offset }), { body: { path } })
   const read = await three.fetch(`/api/v1/files/content?path=${encodeURIComponent(path)}`)
@@ -59,7 +59,7 @@ t.test(
 
 /** Creates a folder in the home directory of the account that runs the jobs. */
 async function newFolder(t: Test, user: ApiUser): Promise<string> {
-  const home = (await user.ask<{ path: string }>('GET', '/api/v1/files?limit=1')).body.path
+  const home = (await user.request<{ path: string }>('GET', '/api/v1/files?limit=1')).body.path
   const folder = await mkdtemp(join(home, 'cluster-files-'))
   await chmod(folder, 0o777)
   t.teardown(() => rm(folder, { recursive: true, force: true }))

@@ -82,7 +82,7 @@ t.test(
     await untilRenewed(cluster, 'other')
     t.match(await user.session(session.id), { state: 'Active' }, 'the session is not lost')
     await untilAllSeeAll(user, cluster)
-    await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+    await user.request('DELETE', `/api/v1/sessions/${session.id}`)
     await user.untilState(session.id, 'Stopped')
     t.equal(await other.stop(), 0)
   },

@@ -31,7 +31,7 @@ t.test('if a node is killed, only its own sessions wait until it is back', async
     const wanted = { ide: 'jupyterlab' }
     const { status, body } = await user
       .at(node.address)
-      .ask<SessionAnswer>('POST', '/api/v1/sessions', wanted)
+      .request<SessionAnswer>('POST', '/api/v1/sessions', wanted)
     placed.push(status === 201 ? body.node : `${status}`)
   }
   for (const node of [one, two]) await start(node)
@@ -63,7 +63,7 @@ t.test('if a node is killed, only its own sessions wait until it is back', async
       { state: 'Active', reachable: false, node: 'node-3' },
       `as ${node.name} reports it`,
     )
-    const refused = await there.ask<ErrorAnswer>('GET', `${third.url}api/told`)
+    const refused = await there.request<ErrorAnswer>('GET', `${third.url}api/told`)
     t.match(refused, { status: 503, body: { error: { code: 'NODE_UNREACHABLE' } } })
     t.match(refused.body.error.message, 'node-3')
     t.match(refused.headers.get('retry-after'), /^\d+$/)

@@ -22,7 +22,7 @@ t.test('a stopping node still answers, but gets no new sessions and jobs', async
       const { status, body } = await until(async () => {
         const answer = await user
           .at(address)
-          .ask<{ readonly node: string }>('POST', `/api/v1/${kind}`, wish)
+          .request<{ readonly node: string }>('POST', `/api/v1/${kind}`, wish)
         return answer.status === 503 ? undefined : answer
       })
       t.equal(status, 201, `${name} accepts new ${kind}`)

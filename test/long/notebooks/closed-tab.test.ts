@@ -166,7 +166,7 @@ t.test('output that arrives while no tab is open', async (t) => {
     const first = await open(classic, 'r.ipynb')
     await runAll(first, 'begun')
     await first.page.close()
-    await user.ask('PATCH', `${classic.url}api/contents/r.ipynb`, { path: 'renamed.ipynb' })
+    await user.request('PATCH', `${classic.url}api/contents/r.ipynb`, { path: 'renamed.ipynb' })
     await write('r', '')
     const cells = await untilFinished(home, 'renamed.ipynb', 'ERROR')
     t.strictSame(
@@ -175,7 +175,7 @@ t.test('output that arrives while no tab is open', async (t) => {
     )
     await until(async () => {
       const query = 'path=renamed.ipynb&hash=&page=test&since=0&reason=routine'
-      const { body } = await user.ask<{ running: string[] }>(
+      const { body } = await user.request<{ running: string[] }>(
         'GET',
         `${classic.url}api/atelier/runs?${query}`,
       )
@@ -196,7 +196,7 @@ t.test('with ides.keep_notebook_output = false, only pages write notebooks', asy
   await notebook.page.close()
   await write('go', '')
   // The server would write all output before it exits.
-  await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+  await user.request('DELETE', `/api/v1/sessions/${session.id}`)
   await user.untilState(session.id, 'Stopped')
   t.strictSame(
     storedCells(home, 'n.ipynb').map(({ text }) => text),

@@ -120,8 +120,8 @@ export async function keepsOutput(
   const folder = `kept-${randomUUID()}`
   const url = `${session.url}api/contents/${folder}`
   const write = (name: string, content: string) =>
-    user.ask('PUT', `${url}/${name}`, { type: 'file', format: 'text', content })
-  await user.ask('PUT', url, { type: 'directory' })
+    user.request('PUT', `${url}/${name}`, { type: 'file', format: 'text', content })
+  await user.request('PUT', url, { type: 'directory' })
   await write('n.ipynb', notebookText([`print('begun')\n${waitFor('go')}\nprint(6 * 7)`]))
   const notebook = new NotebookPage(await context.newPage())
   await notebook.open(user, session, `${folder}/n.ipynb`)
@@ -129,10 +129,13 @@ export async function keepsOutput(
   await notebook.page.close()
   await write('go', '')
   const outputs = await until(async () => {
-    const { body } = await user.ask<{ content?: { cells: FileCell[] } }>('GET', `${url}/n.ipynb`)
+    const { body } = await user.request<{ content?: { cells: FileCell[] } }>(
+      'GET',
+      `${url}/n.ipynb`,
+    )
     const found = body.content?.cells[0]?.outputs
     return isFinishedWith(JSON.stringify(found ?? []), '42') && found
   })
   t.strictSame(outputs, [{ output_type: 'stream', name: 'stdout', text: 'begun\n42\n' }])
-  await user.ask('DELETE', url)
+  await user.request('DELETE', url)
 }

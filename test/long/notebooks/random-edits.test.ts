@@ -172,12 +172,12 @@ async function untilSettled(session: SessionAnswer, path: string): Promise<void>
   const api = `${session.url}api/atelier`
   await until(async () => {
     const query = `path=${path}&page=test`
-    const news = await user.ask<{ running: string[] }>(
+    const news = await user.request<{ running: string[] }>(
       'GET',
       `${api}/runs?${query}&hash=&since=0&reason=routine`,
     )
     if (news.body.running.length > 0) return false
-    const offers = await user.ask<{ isPending: boolean }>('GET', `${api}/unsaved?${query}`)
+    const offers = await user.request<{ isPending: boolean }>('GET', `${api}/unsaved?${query}`)
     return !offers.body.isPending
   })
 }

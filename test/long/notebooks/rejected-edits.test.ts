@@ -66,10 +66,10 @@ t.test('a user edits a cell, runs all cells, and then', async (t) => {
     await write(`${name}/go`, '')
     const path = `${name}/${name}.ipynb`
     await until(async () => {
-      const { body } = await user.ask<JupyterSession[]>('GET', `${session.url}api/sessions`)
+      const { body } = await user.request<JupyterSession[]>('GET', `${session.url}api/sessions`)
       return body.find((each) => each.path === path)?.kernel.execution_state === 'idle'
     })
-    await user.ask(
+    await user.request(
       'GET',
       `${session.url}api/atelier/runs?path=${path}&hash=&page=test&since=0&reason=leave`,
     )

@@ -57,7 +57,7 @@ const confirm = page.getByRole('button', { name: 'Clone and open' })
 const lesson = page.getByRole('tabpanel', { name: 'week 1.ipynb' })
 
 const sessions = async () =>
-  (await user.ask<{ items: SessionAnswer[] }>('GET', '/api/v1/sessions')).body.items
+  (await user.request<{ items: SessionAnswer[] }>('GET', '/api/v1/sessions')).body.items
 const lab = async () => (await sessions())[0] ?? user.start('jupyterlab')
 
 await t.test('a link clones and opens a repository after sign-in and consent', async (t) => {

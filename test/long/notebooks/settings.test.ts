@@ -19,7 +19,7 @@ async function startWith(ide: string, files: Readonly<Record<string, string>>) {
 
 /** Returns the messages that the session's page shows, sorted and without the beginning and folder that they share. */
 async function ignoredIn({ ide, url }: SessionAnswer): Promise<string[]> {
-  const page = await user.ask<string>('GET', url + (ide === 'jupyterlab' ? 'lab' : 'tree'))
+  const page = await user.request<string>('GET', url + (ide === 'jupyterlab' ? 'lab' : 'tree'))
   const [, config = ''] = /id="jupyter-config-data".*?>(.*?)<\/script>/s.exec(page.body) ?? []
   const { ignored } = JSON.parse(JSON.parse(config).atelier) as { ignored: string[] }
   return ignored.map((message) => message.replace(/^Ignored (.*?)~\/\.jupyter\//, '$1')).toSorted()
@@ -48,7 +48,7 @@ c.ContentsManager.untitled_file = "kept"
   })
   const kernel = await startKernel(user, session.url)
   t.equal(await kernel.run('print(6 * 7)'), '42\n')
-  const created = await user.ask('POST', `${session.url}api/contents`, { ext: '.txt' })
+  const created = await user.request('POST', `${session.url}api/contents`, { ext: '.txt' })
   t.match(created.body, { name: 'kept.txt' })
   t.strictSame(await ignoredIn(session), [
     'FileContentsManager.post_save_hook in jupyter_server_config.py: The Jupyter server lacks the package my_hooks.',
@@ -109,7 +109,7 @@ await t.test('Jupyter starts without a file that hangs, and one that it fails wi
     'jupyter_config.py: It did not finish within 20 seconds.',
     'jupyter_server_config.py: Jupyter does not start with it. The log of the session has the error.',
   ])
-  const created = await user.ask('POST', `${session.url}api/contents`, { ext: '.txt' })
+  const created = await user.request('POST', `${session.url}api/contents`, { ext: '.txt' })
   t.match(created.body, { name: 'other.txt' }, 'other files still apply')
 })
 

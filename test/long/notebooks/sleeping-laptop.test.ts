@@ -78,13 +78,13 @@ t.test('a tab on a laptop that sleeps', async (t) => {
     network.cut()
     await write('night', '')
     await until(async () => {
-      const { body } = await user.ask<{ execution_state: string }[]>(
+      const { body } = await user.request<{ execution_state: string }[]>(
         'GET',
         `${session.url}api/kernels`,
       )
       return body[0]?.execution_state === 'idle'
     })
-    await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+    await user.request('DELETE', `/api/v1/sessions/${session.id}`)
     await user.untilState(session.id, 'Stopped')
     const [version = ''] = unsavedVersions(home, 'n.ipynb')
     t.equal(
@@ -106,7 +106,7 @@ t.test('a tab on a laptop that sleeps', async (t) => {
   })
 
   await t.test('marks the cell that a stop cuts off, and keeps its saved result', async (t) => {
-    await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+    await user.request('DELETE', `/api/v1/sessions/${session.id}`)
     await user.untilState(session.id, 'Stopped')
     t.equal(stored()[1]?.text, 'second\nname? Ada\nAda\n')
     const [, cutOff] = await untilUnsaved(home, 'n.ipynb', 'was stopped')

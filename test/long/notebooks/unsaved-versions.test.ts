@@ -192,7 +192,7 @@ await t.test(
       split.map(({ text }) => text),
       ['', 'second half\n', TRAINING],
     )
-    await user.ask('DELETE', `/api/v1/sessions/${classic.id}`)
+    await user.request('DELETE', `/api/v1/sessions/${classic.id}`)
     await user.untilState(classic.id, 'Stopped')
     t.equal(bytesOf(path), saved)
     t.equal(
@@ -250,12 +250,12 @@ await t.test(
     await leave(notebook.page)
     await until(() => unsavedVersions(home, 'later.ipynb').length > 0)
     await browser.page.goto('about:blank')
-    await user.ask('DELETE', `/api/v1/sessions/${lab.id}`)
+    await user.request('DELETE', `/api/v1/sessions/${lab.id}`)
     await user.untilState(lab.id, 'Stopped')
     const { page } = browser
     // The node remembers a search without unsaved versions for a minute.
     await until(async () =>
-      JSON.stringify((await user.ask('GET', '/api/v1/projects')).body).includes('later.ipynb'),
+      JSON.stringify((await user.request('GET', '/api/v1/projects')).body).includes('later.ipynb'),
     )
     await page.goto(user.address)
     await page.getByRole('button', { name: 'Open: ~/later.ipynb' }).click()

@@ -26,11 +26,11 @@ async function printed({ id }: JobJson): Promise<string> {
 
 async function createSchedule(name: string): Promise<ScheduleJson> {
   const wanted = { name, cron: '0 3 1 1 *', request: { script } }
-  return (await user.ask<ScheduleJson>('POST', '/api/v1/schedules', wanted)).body
+  return (await user.request<ScheduleJson>('POST', '/api/v1/schedules', wanted)).body
 }
 
 async function run({ id }: ScheduleJson): Promise<string> {
-  return printed((await user.ask<JobJson>('POST', `/api/v1/schedules/${id}/run`)).body)
+  return printed((await user.request<JobJson>('POST', `/api/v1/schedules/${id}/run`)).body)
 }
 
 const nightly = await createSchedule('nightly')
@@ -137,7 +137,7 @@ await t.test('a notebook job names the Python of its kernel', async (t) => {
   const job = await submit(user, { script: join(home, 'newer/n.ipynb') })
   const path = `/api/v1/jobs/${job.id}/programs`
   const used = await until(
-    async () => (await user.ask<{ items: object[] }>('GET', path)).body.items[0],
+    async () => (await user.request<{ items: object[] }>('GET', path)).body.items[0],
   )
   t.match(used, {
     language: 'python',

@@ -110,7 +110,7 @@ await t.test('"Export as HTML" and nbconvert work', async (t) => {
   )
 
   await write('convert.sh', 'jupyter nbconvert --execute --to markdown where.ipynb')
-  const job = await user.ask('POST', '/api/v1/jobs', { script: `${home}/convert.sh` })
+  const job = await user.request('POST', '/api/v1/jobs', { script: `${home}/convert.sh` })
   t.equal(job.status, 201)
   t.match(await until(() => shell('cat where.md 2>/dev/null || :')), '/.virtualenvs/', 'in a job')
 })

@@ -34,9 +34,9 @@ t.test('backup and restore', async (t) => {
   })
 
   await t.test('Atelier shuts down cleanly while event streams are open', async (t) => {
-    await user.ask('DELETE', `/api/v1/sessions/${id}`)
+    await user.request('DELETE', `/api/v1/sessions/${id}`)
     await user.untilState(id, 'Stopped')
-    t.equal((await user.ask('DELETE', `/api/v1/sessions/${id}`)).status, 204)
+    t.equal((await user.request('DELETE', `/api/v1/sessions/${id}`)).status, 204)
     const stream = await user.fetch('/api/v1/events')
     t.equal(stream.status, 200)
     const ended = stream.text().catch(() => undefined)

@@ -81,7 +81,7 @@ t.test('the doctor reports a node without power once, until it is removed', asyn
     await cluster.db.query(`update atelier.nodes set lease_until = now() where name = 'node-2'`)
   }
 
-  await user.ask('DELETE', '/api/v1/nodes/node-2')
+  await user.request('DELETE', '/api/v1/nodes/node-2')
   await three.stop()
   const calm = await examine()
   t.strictSame(calm.failed, [])

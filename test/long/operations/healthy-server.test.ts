@@ -47,7 +47,7 @@ t.test(
       /^ok: JupyterLab was ready .* opens with a WebSocket at http/,
     )
     t.match(after.of('ide-vscode'), /^ok: VS Code was ready .* opens with a WebSocket at http/)
-    const { body } = await user.ask<{ items: unknown[] }>('GET', '/api/v1/sessions')
+    const { body } = await user.request<{ items: unknown[] }>('GET', '/api/v1/sessions')
     t.strictSame(body.items, [], 'no session is left behind')
 
     await t.test('a public name that does not resolve gives one finding', async (t) => {

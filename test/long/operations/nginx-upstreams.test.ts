@@ -13,7 +13,7 @@ t.test('the nginx upstreams follow the online nodes', async (t) => {
   const hostOf = (node: TestNode) => new URL(node.address).host
   const hosts = { one: hostOf(one), two: hostOf(two), three: hostOf(three) }
   const nginx = await startNginx(t, { host: '127.0.0.1', nodes: [hosts.one] })
-  const { body } = await user.ask<{ token: string }>('POST', '/api/v1/tokens', {
+  const { body } = await user.request<{ token: string }>('POST', '/api/v1/tokens', {
     name: 'balancer',
     scopes: ['admin'],
     expiresInDays: null,
@@ -51,7 +51,7 @@ t.test('the nginx upstreams follow the online nodes', async (t) => {
   await until(() => knows(hosts.one, hosts.two, hosts.three))
   t.ok(await answers(), 'nginx works with all nodes')
 
-  await user.ask('POST', '/api/v1/nodes/node-2/drain')
+  await user.request('POST', '/api/v1/nodes/node-2/drain')
   await Promise.all([one.kill(), three.stop()])
   await until(() => knows(hosts.two))
   t.ok(await answers(), 'nginx works while only the drained node is online')

@@ -34,7 +34,7 @@ t.test('a backup restores a lost database on another server', async (t) => {
   let renamed = 0
   const load = steadyRequests(t, async () => {
     const name = `name ${renamed++}`
-    const { status } = await user.ask('PATCH', `/api/v1/sessions/${sessions[0]?.id}`, { name })
+    const { status } = await user.request('PATCH', `/api/v1/sessions/${sessions[0]?.id}`, { name })
     return status === 200 ? undefined : `renaming: ${status}`
   })
   await until(() => load.made() > 20)

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { openBrowser } from '../../fixtures/browser.ts'
 import { sharedAtelier } from '../../fixtures/shared-atelier.ts'
-import { asking, tryOwnPages } from './own-pages.ts'
+import { requestExpression, tryOwnPages } from './own-pages.ts'
 
 const HOST = 'workbench.test'
 
@@ -22,6 +22,6 @@ t.test('rights in Chromium', async (t) => {
     await page.getByLabel('Name').fill('plain')
     await page.getByRole('button', { name: 'Create token' }).click()
     await page.getByText('curl -H').first().waitFor()
-    t.match(await page.evaluate(asking('/users')), /^200/)
+    t.match(await page.evaluate(requestExpression('/users')), /^200/)
   })
 })

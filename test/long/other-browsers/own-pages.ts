@@ -27,7 +27,7 @@ const READ = `async (open) => {
 }`
 
 /** Returns an expression that sends a request from the page, and gives the status and the text of the response. */
-export function asking(path: string, body?: object): string {
+export function requestExpression(path: string, body?: object): string {
   const init = body && {
     method: 'POST',
     headers: { 'content-type': 'application/json' },
@@ -57,7 +57,7 @@ export async function tryOwnPages(t: Test, tab: Tab): Promise<void> {
     )
   const readWindow = (path: string) => person.value<string>(`(${READ})(() => open('${path}'))`)
   const audited = async (operation: string) => {
-    const { body } = await user.ask<{ items: { details: Record<string, unknown> }[] }>(
+    const { body } = await user.request<{ items: { details: Record<string, unknown> }[] }>(
       'GET',
       '/api/v1/audit',
     )
@@ -85,13 +85,13 @@ export async function tryOwnPages(t: Test, tab: Tab): Promise<void> {
 
   await t.test("a session's script does the user's own work, and nothing more", async (t) => {
     await tab.navigate(app)
-    t.match(await person.value(asking(`/sessions/${session.id}`)), /^200/)
+    t.match(await person.value(requestExpression(`/sessions/${session.id}`)), /^200/)
     for (const request of [
-      asking('/tokens', { name: 'stolen', scopes: ['admin'], expiresInDays: null }),
-      asking('/client/token', { name: 'stolen', key }),
-      asking('/notices', { text: 'stolen' }),
-      asking('/users'),
-      asking('/sessions?user=*'),
+      requestExpression('/tokens', { name: 'stolen', scopes: ['admin'], expiresInDays: null }),
+      requestExpression('/client/token', { name: 'stolen', key }),
+      requestExpression('/notices', { text: 'stolen' }),
+      requestExpression('/users'),
+      requestExpression('/sessions?user=*'),
     ]) {
       t.match(await person.value(request), /^403.*OWN_PAGES_ONLY/, request.slice(0, 40))
     }
@@ -153,7 +153,7 @@ export async function tryOwnPages(t: Test, tab: Tab): Promise<void> {
     t.notMatch(await person.value(shown), 'items', 'a response of the API becomes a download')
   })
 
-  const { body } = await user.ask<{ items: { name: string }[] }>('GET', '/api/v1/tokens')
+  const { body } = await user.request<{ items: { name: string }[] }>('GET', '/api/v1/tokens')
   t.strictSame(
     body.items.map(({ name }) => name),
     ['atelier login on laptop'],

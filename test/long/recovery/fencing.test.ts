@@ -31,17 +31,17 @@ const [one, two, three] = threeOf(cluster.nodes)
 const user = await cluster.signIn(one)
 await untilAllSeeAll(user, cluster)
 const nodeNamed = async (name: string) =>
-  (await user.ask<{ items: NodeJson[] }>('GET', '/api/v1/nodes')).body.items.find(
+  (await user.request<{ items: NodeJson[] }>('GET', '/api/v1/nodes')).body.items.find(
     (each) => each.name === name,
   )
 
 await t.test('a server that has only lost its node keeps its sessions', async (t) => {
   const session = await user.start('jupyterlab', 'Active', { node: two.name })
   const before = await told(user, session, 'remember')
-  t.match(await user.ask('POST', `/api/v1/nodes/${two.name}/declare-dead`), { status: 409 })
+  t.match(await user.request('POST', `/api/v1/nodes/${two.name}/declare-dead`), { status: 409 })
   await two.kill()
   t.match(await until(async () => (await nodeNamed(two.name))?.fenceProblem), 'still answers')
-  t.match(await user.ask('POST', `/api/v1/nodes/${two.name}/declare-dead`), {
+  t.match(await user.request('POST', `/api/v1/nodes/${two.name}/declare-dead`), {
     body: { error: { message: /--force/ } },
   })
   await two.start()
@@ -76,7 +76,7 @@ await t.test('the sessions of a removed node start again', async (t) => {
   two.host?.unplug()
   await two.die()
   await user.untilState(session.id, 'Lost')
-  t.match(await user.ask('DELETE', `/api/v1/nodes/${two.name}`), { status: 204 })
+  t.match(await user.request('DELETE', `/api/v1/nodes/${two.name}`), { status: 204 })
   await untilTold(user, session)
   t.equal((await user.session(session.id)).node, one.name)
 })

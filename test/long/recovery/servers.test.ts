@@ -15,7 +15,7 @@ const sessions = Object.values(user.sessions)
 const atelier = (words: string) => on('node-1', `atelier ${words} --user ada`)
 const untilHealth = (health: string) =>
   until(async () => {
-    const { body } = await ada.ask<{ items: NodeJson[] }>('GET', '/api/v1/nodes')
+    const { body } = await ada.request<{ items: NodeJson[] }>('GET', '/api/v1/nodes')
     return body.items[1]?.state === 'alive' && body.items[1].health?.state === health
   })
 const untilAll = async (state: string, node: string) => {
@@ -53,7 +53,7 @@ await t.test('in a reboot without a drain, no session starts before R has saved'
   await screenshot(rstudio.page, 'recovery-rstudio-saves')
   // At 5 MB in a second, this takes longer than the lease and the timeout of the node's unit.
   await until(async () => Number(/(\d+) MB/.exec((await ada.session(id)).reason ?? '')?.[1]) > 250)
-  t.match(await ada.ask('POST', `/api/v1/sessions/${id}/restart`), { status: 409 })
+  t.match(await ada.request('POST', `/api/v1/sessions/${id}/restart`), { status: 409 })
   await on('node-1', 'touch /home/ada/finish')
   await rebooting
   await untilAll('Active', 'node-1')

@@ -32,7 +32,7 @@ t.test('RStudio in a cluster', async (t) => {
     t.match(job, /^\d+$/)
     t.equal(await rstudio.value('nchar("ö")'), '1')
     t.match(await rstudio.inTerminal('atelier session list'), session.id)
-    await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+    await user.request('DELETE', `/api/v1/sessions/${session.id}`)
     t.equal((await user.untilState(session.id, 'Stopped')).reason, 'Stopped by its owner.')
     await page.getByRole('button', { name: 'Start again' }).click()
     t.equal(await rstudio.value('x'), '44')

@@ -107,7 +107,7 @@ t.test('a day of work in RStudio', async (t) => {
 
   await t.test("shows administrators' notices, and leads back to Atelier", async () => {
     const notice = { text: 'Maintenance at <b>noon</b>', severity: 'warning' }
-    await user.ask('POST', '/api/v1/notices', notice)
+    await user.request('POST', '/api/v1/notices', notice)
     await page.reload()
     await rstudio.message(notice.text).waitFor()
     await page.getByRole('button', { name: 'Close', exact: true }).click()

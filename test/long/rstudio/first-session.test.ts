@@ -49,7 +49,7 @@ t.test('a user works in the real RStudio', async (t) => {
     await rstudio.enter(`while (!file.exists("${gate}")) Sys.sleep(0.1); cat("result", 6 * 7)`)
     const running = `/api/v1/sessions/${session.id}/running`
     const code = async () =>
-      (await user.ask<{ notebooks: string[] }>('GET', running)).body.notebooks
+      (await user.request<{ notebooks: string[] }>('GET', running)).body.notebooks
     t.strictSame(await until(async () => (await code()).length > 0 && code()), ['R console'])
     // The node stays away for more polls than RStudio itself would try.
     let failed = 0
@@ -64,15 +64,15 @@ t.test('a user works in the real RStudio', async (t) => {
 
   await t.test('the open tab starts a stopped session again, with its variables', async (t) => {
     await rstudio.value('x <- 43')
-    await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+    await user.request('DELETE', `/api/v1/sessions/${session.id}`)
     await rstudio.message('This session has ended. Stopped by its owner.').waitFor()
     await screenshot(page, 'rstudio-ended')
     t.equal((await user.session(session.id)).reason, 'Stopped by its owner.')
     await page.getByRole('button', { name: 'Start again' }).click()
     t.equal(await rstudio.value('x'), '43')
-    await user.ask('DELETE', `/api/v1/sessions/${session.id}?force=true`)
+    await user.request('DELETE', `/api/v1/sessions/${session.id}?force=true`)
     await user.untilState(session.id, 'Stopped')
-    await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+    await user.request('DELETE', `/api/v1/sessions/${session.id}`)
     await until(async () => (await jobProcesses(atelier.directory)).length === 0)
   })
 })

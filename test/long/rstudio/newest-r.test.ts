@@ -34,7 +34,7 @@ t.test(`RStudio works with R ${NEWEST_R}`, async (t) => {
   const path = `/api/v1/sessions/${session.id}`
   const pane = page.locator('#rstudio_workbench_panel_environment')
   const isBusy = async () =>
-    (await user.ask<{ busy: boolean }>('GET', `${session.url}.atelier/status`)).body.busy
+    (await user.request<{ busy: boolean }>('GET', `${session.url}.atelier/status`)).body.busy
 
   await t.test(
     "runs the R of the project's renv.lock, with the recommended packages",
@@ -43,7 +43,7 @@ t.test(`RStudio works with R ${NEWEST_R}`, async (t) => {
         await rstudio.value('library(survival); library(MASS); library(Matrix); getRversion()'),
         `${NEWEST_R}.`,
       )
-      t.match((await user.ask('GET', path)).body, {
+      t.match((await user.request('GET', path)).body, {
         programs: { 1: { path: join(IDES_WITH_R, 'rstudio', ownR(NEWEST_R)) } },
       })
       t.equal(await rstudio.value('system("echo ${LD_PRELOAD-unset}", intern = TRUE)'), 'unset')

@@ -33,7 +33,7 @@ t.test('another account can connect to no session, with terminals and kernels op
     const session = await user.start(ide)
     const terminal = await openTerminal(user, session)
     t.teardown(() => terminal.close())
-    t.equal((await user.ask('POST', `${session.url}api/kernels`, {})).status, 201)
+    t.equal((await user.request('POST', `${session.url}api/kernels`, {})).status, 201)
   }
   await page.goto(user.address + (await user.start('vscode')).url)
   await openVsCodeTerminal(page)

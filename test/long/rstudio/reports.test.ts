@@ -80,7 +80,7 @@ t.test('reports of Quarto and R Markdown', async (t) => {
       await dialog.getByRole('button', { name: 'Create schedule' }).click()
       await page.getByRole('button', { name: /^Run now/ }).click()
       const { id } = await until(
-        async () => (await user.ask<{ items: JobJson[] }>('GET', '/api/v1/jobs')).body.items[0],
+        async () => (await user.request<{ items: JobJson[] }>('GET', '/api/v1/jobs')).body.items[0],
       )
       t.match(await untilJob(user, id, { state: 'Finished' }), { kind: 'report', exitCode: 0, r })
       await page.goto(`${user.address}/jobs/${id}`)
@@ -113,7 +113,7 @@ t.test('reports of Quarto and R Markdown', async (t) => {
     await write({ 'my reports/slow.Rmd': chunk('file.create("begun"); Sys.sleep(1000)') })
     const { id } = await submit(user, { script: join(folder, 'slow.Rmd') })
     await until(async () => (await filesOf('begun')).length > 0)
-    await user.ask('POST', `/api/v1/jobs/${id}/stop`, {})
+    await user.request('POST', `/api/v1/jobs/${id}/stop`, {})
     await untilJob(user, id, { exitCode: 143 })
     t.strictSame(await filesOf(id), [])
   })

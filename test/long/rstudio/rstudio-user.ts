@@ -35,11 +35,11 @@ export async function rstudioUser(t: Test, settings: readonly string[] = []) {
     },
     /** Stops a session, and returns the reason that its owner sees. */
     stop: async ({ id }: { id: string }, query = '') => {
-      await user.ask('DELETE', path(id) + query)
+      await user.request('DELETE', path(id) + query)
       return (await user.untilState(id, 'Stopped')).reason
     },
     startAgain: async ({ id }: { id: string }) => {
-      await user.ask('POST', `${path(id)}/restart`)
+      await user.request('POST', `${path(id)}/restart`)
       return user.untilState(id, 'Active')
     },
     /** Writes files below the home directory. */

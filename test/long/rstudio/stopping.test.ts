@@ -65,7 +65,7 @@ t.test('sessions of RStudio stop and start again', async (t) => {
   await t.test('a stop waits for a slow save, also across a restart of the node', async (t) => {
     await rstudio.value(`x <- "slow"; ${SLOW_SAVE}`)
     await rstudio.enter('Sys.sleep(1000)')
-    await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+    await user.request('DELETE', `/api/v1/sessions/${session.id}`)
     await rstudio.message('R is saving its workspace').waitFor()
     await screenshot(page, 'rstudio-saving')
     await atelier.kill('node')
@@ -81,7 +81,7 @@ t.test('sessions of RStudio stop and start again', async (t) => {
   await t.test('a kill during a save keeps the previous one, and both pages say so', async (t) => {
     await rm(join(account.home, 'finish'))
     await rstudio.value(`x <- "lost"; ${SLOW_SAVE}`)
-    await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+    await user.request('DELETE', `/api/v1/sessions/${session.id}`)
     await until(savedMegabytes)
     t.match(await stop(session, '?force=true'), 'R could not save its workspace.')
     await startAgain(session)
@@ -166,7 +166,7 @@ t.test('sessions of RStudio stop and start again', async (t) => {
     await fill()
     t.match(await stop(small.session), 'R could not save its workspace.')
     await fill()
-    await user.ask('POST', `/api/v1/sessions/${small.session.id}/restart`)
+    await user.request('POST', `/api/v1/sessions/${small.session.id}/restart`)
     t.match((await user.untilState(small.session.id, 'Failed')).logTail, 'delete some files')
     await rm(join(states, 'fill'))
     await startAgain(small.session)

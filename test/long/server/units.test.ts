@@ -52,7 +52,7 @@ t.test('sessions keep running while systemd restarts or stops the units', async 
   await run('systemctl start atelier-launcher atelier')
   await goesOn('a stop and a start')
 
-  t.equal((await ann.ask('DELETE', `/api/v1/sessions/${session.id}`)).status, 202)
+  t.equal((await ann.request('DELETE', `/api/v1/sessions/${session.id}`)).status, 202)
   await ann.untilState(session.id, 'Stopped')
   await until(async () => (await host.run('pgrep -u ann')).code === 1)
 })

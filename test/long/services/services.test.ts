@@ -48,7 +48,7 @@ t.test('a node that runs as a service', async (t) => {
       const me = async (...args: string[]) => {
         const { url: link } = await cli.json<{ url: string }>('sign-in', ...args, ...options)
         t.ok(link.startsWith(`http://127.0.0.1:${socket.port}/sign-in#`))
-        return (await (await signIn(link)).ask<{ user: string }>('GET', '/api/v1/me')).body
+        return (await (await signIn(link)).request<{ user: string }>('GET', '/api/v1/me')).body
       }
       t.strictSame(await cli.json('session', 'list', ...options), { items: [] })
       t.strictSame(await cli.json('token', 'list', ...options), { items: [] })

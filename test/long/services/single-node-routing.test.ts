@@ -48,7 +48,7 @@ t.test('in single-node mode, the first node serves all browsers', async (t) => {
     await t.resolves(echo(user, its), 'a WebSocket')
     t.match(await firstEvent(user, `/api/v1/sessions/${its.id}/output`), /"output":/)
     const port = await until(async () => {
-      const { body } = await user.ask('GET', `/api/v1/sessions/${its.id}/ports`)
+      const { body } = await user.request('GET', `/api/v1/sessions/${its.id}/ports`)
       return /"port":(\d+)/.exec(JSON.stringify(body))?.[1]
     })
     const app = await user.fetch(`${its.url}p/${port}/`)
@@ -62,7 +62,7 @@ t.test('in single-node mode, the first node serves all browsers', async (t) => {
       for (const path of paths) {
         t.equal(await leadsTo(there, path), first.address + path, `${path} at ${name}`)
       }
-      const start = await there.ask('POST', '/api/v1/sessions', { ide: 'jupyterlab' })
+      const start = await there.request('POST', '/api/v1/sessions', { ide: 'jupyterlab' })
       t.equal(start.status, 307)
       t.equal(start.headers.get('location'), `${first.address}/api/v1/sessions`)
       t.equal(await upgradeStatus(there, `${its.url}api/events/subscribe`), 421)

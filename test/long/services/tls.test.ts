@@ -52,7 +52,7 @@ t.test('a cluster without a load balancer uses TLS for all connections', async (
     const socket = await echoSocket(user, its)
     await socket.echo('over TLS')
     socket.close()
-    const { body } = await user.ask<{ items: { url: string }[] }>('GET', '/api/v1/nodes')
+    const { body } = await user.request<{ items: { url: string }[] }>('GET', '/api/v1/nodes')
     for (const { url } of body.items) t.match(url, /^https:/)
   })
 

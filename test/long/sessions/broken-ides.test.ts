@@ -63,21 +63,21 @@ t.test('a broken IDE gives a clear error and leaves nothing behind', async (t) =
 
   await t.test('a starting session can be killed', async (t) => {
     await changeIde(ides, 'trap "" TERM; while :; do sleep 1; done')
-    const { body } = await user.ask<SessionAnswer>('POST', '/api/v1/sessions', {
+    const { body } = await user.request<SessionAnswer>('POST', '/api/v1/sessions', {
       ide: 'jupyterlab',
     })
-    t.equal((await user.ask('DELETE', `/api/v1/sessions/${body.id}?force=true`)).status, 202)
+    t.equal((await user.request('DELETE', `/api/v1/sessions/${body.id}?force=true`)).status, 202)
     await leavesNothing(t, atelier.directory, user, await user.untilState(body.id, 'Stopped'))
   })
 
   await t.test(
     'the error for a missing IDE contains the command that installs the IDE',
     async (t) => {
-      const { status, body } = await user.ask<ErrorAnswer>('POST', '/api/v1/sessions', {
+      const { status, body } = await user.request<ErrorAnswer>('POST', '/api/v1/sessions', {
         ide: 'vscode',
       })
       t.match({ status, body }, { status: 409, body: { error: { message: /ide install vscode/ } } })
-      const { body: left } = await user.ask<object>('GET', '/api/v1/sessions')
+      const { body: left } = await user.request<object>('GET', '/api/v1/sessions')
       t.strictSame(left, { items: [], next: null })
     },
   )

@@ -16,7 +16,7 @@ const limits = (stop: number, age = 0) =>
 
 t.test('idle sessions are stopped unless their owner keeps them', async (t) => {
   const { atelier, user, configure } = await configurableAtelier()
-  const remove = ({ id }: SessionAnswer) => user.ask('DELETE', `/api/v1/sessions/${id}`)
+  const remove = ({ id }: SessionAnswer) => user.request('DELETE', `/api/v1/sessions/${id}`)
   await configure(limits(2000))
 
   await t.test('a polling tab does not keep a session active', async (t) => {
@@ -54,7 +54,9 @@ t.test('idle sessions are stopped unless their owner keeps them', async (t) => {
     await configure(limits(2000))
     const [kept, other] = await Promise.all([user.start('jupyterlab'), user.start('jupyterlab')])
     const keep = (until: unknown) =>
-      user.ask<SessionAnswer & ErrorAnswer>('PUT', `/api/v1/sessions/${kept.id}/keep`, { until })
+      user.request<SessionAnswer & ErrorAnswer>('PUT', `/api/v1/sessions/${kept.id}/keep`, {
+        until,
+      })
     const inAnHour = new Date(Date.now() + 3_600_000).toISOString()
     t.match(await keep(inAnHour), { status: 200, body: { keepUntil: inAnHour } })
     for (const [wrong, message] of [
@@ -73,7 +75,7 @@ t.test('idle sessions are stopped unless their owner keeps them', async (t) => {
     t.match(await keep(null), { status: 200, body: { keepUntil: null } })
     await user.untilState(kept.id, 'Stopped')
     t.match(await keep(inAnHour), { status: 410, body: { error: { code: 'SESSION_ENDED' } } })
-    const nobodys = await user.ask('PUT', '/api/v1/sessions/abc/keep', { until: null })
+    const nobodys = await user.request('PUT', '/api/v1/sessions/abc/keep', { until: null })
     t.equal(nobodys.status, 404)
     await remove(kept)
   })

@@ -34,12 +34,12 @@ t.test('a plugin that only knows Posit’s protocol runs sessions', async (t) =>
   await until(async () => (await user.session(id)).memoryBytes)
 
   // It is the only cluster, so it also runs the user's helper.
-  await until(async () => (await user.ask('GET', '/api/v1/files')).status === 200)
+  await until(async () => (await user.request('GET', '/api/v1/files')).status === 200)
 
   await atelier.kill('launcher')
   t.match(await kernel.run('print(kept + 1)'), '43', 'it outlives the Launcher and the plugin')
 
-  await user.ask('DELETE', `/api/v1/sessions/${id}`)
+  await user.request('DELETE', `/api/v1/sessions/${id}`)
   t.match(await user.untilState(id, 'Stopped'), {
     cluster: 'Mine',
     reason: 'Stopped by its owner.',

@@ -17,7 +17,7 @@ t.test('an open notebook survives a stop and a restart of its session', async (t
   await home.goto(atelier.address)
 
   const notice = { text: 'Maintenance on Friday', severity: 'warning' }
-  t.equal((await user.ask('POST', '/api/v1/notices', notice)).status, 201)
+  t.equal((await user.request('POST', '/api/v1/notices', notice)).status, 201)
   await lab.goto(atelier.address + session.url)
   await lab.getByText(notice.text).waitFor()
   await lab.locator('.jp-LauncherCard[data-category="Notebook"]').first().click()

@@ -55,7 +55,7 @@ t.test('text that is typed in VS Code after a stop survives "Start again"', asyn
   await page.keyboard.type('scratch')
   await line('scratch').waitFor()
 
-  await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+  await user.request('DELETE', `/api/v1/sessions/${session.id}`)
   await user.untilState(session.id, 'Stopped')
   const start = page.getByRole('button', { name: 'Start again' })
   await start.waitFor()

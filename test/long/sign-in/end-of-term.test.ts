@@ -50,7 +50,7 @@ t.test('at the end of a term, an administrator locks and erases a class', async 
   const job = await submit(student, { script, environment: { KEY: 'a-secret' } })
   await untilJob(student, job.id, { state: 'Finished' })
   const hoursOfClass = async () =>
-    (await admin.ask<UsageJson>('GET', `/api/v1/usage?group=${students}`)).body.total.jobHours
+    (await admin.request<UsageJson>('GET', `/api/v1/usage?group=${students}`)).body.total.jobHours
   const hours = await hoursOfClass()
   t.ok(hours > 0)
 

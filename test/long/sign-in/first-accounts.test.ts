@@ -52,7 +52,7 @@ t.test('the example program creates accounts at the first sign-in', async (t) =>
 
   await t.test('for a member of a required group', async (t) => {
     const { browser } = await arrive(ann, ['students'])
-    const me = await new ApiUser({ address, cookie: browser.cookie }).ask('GET', '/api/v1/me')
+    const me = await new ApiUser({ address, cookie: browser.cookie }).request('GET', '/api/v1/me')
     t.match(me.body, { user: ann, role: 'user' })
     const { uid, mode } = statSync(`/home/${ann}`)
     t.strictSame([uid, mode & 0o777], [(await findAccount(ann))?.uid, 0o700])

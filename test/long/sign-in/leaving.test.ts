@@ -61,7 +61,7 @@ t.test('administrators end access, and a name stays with its account', async (t)
   }
   let admin = await signIn(boss)
   const details = async (name: string) =>
-    (await admin.ask<UserDetailsJson>('GET', `/api/v1/users/${encodeURIComponent(name)}`)).body
+    (await admin.request<UserDetailsJson>('GET', `/api/v1/users/${encodeURIComponent(name)}`)).body
   const asRoot = (...args: string[]) => {
     const port = `server.port=${new URL(two.address).port}`
     const where = ['--config', join(two.directory, 'atelier.toml'), '--set', port]
@@ -72,7 +72,7 @@ t.test('administrators end access, and a name stays with its account', async (t)
   }
   const script = await scripts.write('report.sh', 'true')
   const schedule = (user: ApiUser) =>
-    user.ask('POST', '/api/v1/schedules', {
+    user.request('POST', '/api/v1/schedules', {
       cron: '0 4 29 2 *',
       timeZone: 'UTC',
       request: { script },
@@ -91,11 +91,14 @@ t.test('administrators end access, and a name stays with its account', async (t)
   const session = await user.start('jupyterlab')
 
   await t.test('only administrators see the users', async (t) => {
-    t.equal((await user.ask('GET', '/api/v1/users')).status, 403)
-    t.equal((await user.ask('PUT', `/api/v1/users/${boss.name}/lock`)).status, 403)
+    t.equal((await user.request('GET', '/api/v1/users')).status, 403)
+    t.equal((await user.request('PUT', `/api/v1/users/${boss.name}/lock`)).status, 403)
     t.match(await attempt(':root'), { status: 403 }, 'only a link leads to the name for commands')
     const page = (after: string) =>
-      admin.ask<{ items: UserJson[]; next: string }>('GET', `/api/v1/users?limit=1&after=${after}`)
+      admin.request<{ items: UserJson[]; next: string }>(
+        'GET',
+        `/api/v1/users?limit=1&after=${after}`,
+      )
     const first = (await page('')).body
     const second = (await page(first.next)).body
     const names = [...first.items, ...second.items].map(({ name }) => name)
@@ -113,7 +116,7 @@ t.test('administrators end access, and a name stays with its account', async (t)
     await untilStatus(addresses, token, 200)
 
     const lock = `/api/v1/users/${ada.name}/lock`
-    const { body } = await admin.ask('PUT', lock, { reason: 'Has left.' })
+    const { body } = await admin.request('PUT', lock, { reason: 'Has left.' })
     await Promise.all(open.ended)
     await untilStatus(addresses, token, 401)
     await untilStatus(addresses, { cookie: user.cookie }, 401)
@@ -130,15 +133,15 @@ t.test('administrators end access, and a name stays with its account', async (t)
     )
     t.equal(await sharedOf(session.id), null)
     t.match(await attempt(ada.name), { status: 403, message: /has locked this user/ })
-    const release = await admin.ask('POST', `/api/v1/users/${ada.name}/release`)
+    const release = await admin.request('POST', `/api/v1/users/${ada.name}/release`)
     t.match(release, { status: 409, body: { error: { code: 'USER_HAS_WORK' } } })
 
-    await admin.ask('PUT', lock, { stopWork: true })
+    await admin.request('PUT', lock, { stopWork: true })
     await until(async () => {
       const { counts } = await details(ada.name)
       return counts.sessions + counts.jobs === 0
     })
-    t.equal((await admin.ask('DELETE', lock)).status, 200)
+    t.equal((await admin.request('DELETE', lock)).status, 200)
     t.strictSame(await statusEverywhere(addresses, token), [401, 401])
     t.strictSame(await statusEverywhere(addresses, { cookie: user.cookie }), [401, 401])
     user = await signIn(ada)
@@ -163,14 +166,14 @@ t.test('administrators end access, and a name stays with its account', async (t)
     const waits = await submit(cyd, { script })
 
     const lock = `/api/v1/users/${account.name}/lock`
-    await admin.ask('PUT', lock, {})
-    await admin.ask('DELETE', lock)
+    await admin.request('PUT', lock, {})
+    await admin.request('DELETE', lock)
     await untilStatus(addresses, tokenOf(id), 401)
     const again = await signIn(account)
     t.match(await untilJob(again, waits.id, { state: 'Canceled' }), { reason: /locked its owner/ })
     await untilStatus(addresses, tokenOf((await again.start('jupyterlab')).id), 200)
     t.strictSame(await statusEverywhere(addresses, tokenOf(id)), [401, 401])
-    await admin.ask('PUT', lock, { stopWork: true })
+    await admin.request('PUT', lock, { stopWork: true })
     await until(async () => {
       const { counts } = await details(account.name)
       return counts.sessions + counts.jobs === 0
@@ -178,11 +181,11 @@ t.test('administrators end access, and a name stays with its account', async (t)
   })
 
   await t.test('a lock refuses mistakes, and can come before the first sign-in', async (t) => {
-    t.equal((await admin.ask('PUT', `/api/v1/users/${boss.name}/lock`)).status, 400)
-    t.equal((await admin.ask('PUT', '/api/v1/users/no-such-user/lock')).status, 404)
+    t.equal((await admin.request('PUT', `/api/v1/users/${boss.name}/lock`)).status, 400)
+    t.equal((await admin.request('PUT', '/api/v1/users/no-such-user/lock')).status, 404)
     t.equal((await asRoot('user', 'lock', bob.name)).stdout, `${bob.name}  locked`)
     await until(async () => (await attempt(bob.name)).status === 403)
-    await admin.ask('DELETE', `/api/v1/users/${bob.name}/lock`)
+    await admin.request('DELETE', `/api/v1/users/${bob.name}/lock`)
   })
 
   let token = await newToken(user)
@@ -211,7 +214,7 @@ t.test('administrators end access, and a name stays with its account', async (t)
   await t.test('the same person continues with another uid, and needs new tokens', async (t) => {
     t.match((await asRoot('user', 'rebind', '--all')).stdout, `${ada.name}  skipped: other-account`)
     admin = await signIn(boss)
-    await admin.ask('POST', `/api/v1/users/${ada.name}/rebind`)
+    await admin.request('POST', `/api/v1/users/${ada.name}/rebind`)
     await untilStatus(addresses, token, 401)
     user = await signIn(ada)
     token = await newToken(user)
@@ -223,7 +226,7 @@ t.test('administrators end access, and a name stays with its account', async (t)
     const counts = async (of: ApiUser) => {
       const lists = ['sessions', 'jobs', 'schedules', 'tokens', 'history']
       const answers = await Promise.all(
-        lists.map((list) => of.ask<{ items: [] }>('GET', `/api/v1/${list}`)),
+        lists.map((list) => of.request<{ items: [] }>('GET', `/api/v1/${list}`)),
       )
       return answers.map(({ body }) => body.items.length).join()
     }
@@ -241,8 +244,8 @@ t.test('administrators end access, and a name stays with its account', async (t)
     t.equal((await attempt(former)).status, 403)
 
     const path = `/api/v1/users/${encodeURIComponent(former)}/release`
-    t.equal((await admin.ask('POST', path, { dataTo: 'no-such-user' })).status, 400)
-    t.equal((await admin.ask('POST', path, { dataTo: ada.name })).status, 200)
+    t.equal((await admin.request('POST', path, { dataTo: 'no-such-user' })).status, 400)
+    t.equal((await admin.request('POST', path, { dataTo: ada.name })).status, 200)
     await until(async () => (await counts(newcomer)) === '1,1,1,0,2')
   })
 
@@ -262,7 +265,7 @@ t.test('administrators end access, and a name stays with its account', async (t)
 
   await t.test('every decision is in the audit log', async (t) => {
     const actions = await until(async () => {
-      const { body } = await admin.ask<{ items: { action: string; actor: string }[] }>(
+      const { body } = await admin.request<{ items: { action: string; actor: string }[] }>(
         'GET',
         `/api/v1/audit?action=user&user=${ada.name}`,
       )

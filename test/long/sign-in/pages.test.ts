@@ -65,7 +65,7 @@ t.test('users sign in with user name and password', async (t) => {
     await page.goto(`${address}/tokens`)
     await heading('You have no tokens').or(page.getByText('no tokens').first()).waitFor()
     const other = await signInByPassword(address, account)
-    const { status } = await other.ask('POST', '/api/v1/sign-out', { everywhere: true })
+    const { status } = await other.request('POST', '/api/v1/sign-out', { everywhere: true })
     t.equal(status, 204)
     await page.getByText('Your sign-in has ended.').waitFor()
     await browser.screenshot(page, 'signed-out-elsewhere')

@@ -18,7 +18,7 @@ t.test('a sign-out applies to all nodes and all open connections', async (t) => 
   await t.test('a cookie is valid on both nodes', async (t) => {
     t.match(user.cookie, /^atelier-/)
     for (const { address } of [one, two]) {
-      const { status, body } = await user.at(address).ask('GET', '/api/v1/me')
+      const { status, body } = await user.at(address).request('GET', '/api/v1/me')
       t.match({ status, body }, { status: 200, body: { role: 'administrator' } })
       t.equal((await user.at(address).fetch(`${session.url}api/status`)).status, 200)
     }
@@ -28,7 +28,7 @@ t.test('a sign-out applies to all nodes and all open connections', async (t) => 
     const leaving = await cluster.signIn(one)
     const open = await openAt(t, leaving.at(two.address), session.url)
     const kept = await openAt(t, user.at(two.address), session.url)
-    const { status, headers } = await leaving.ask('POST', '/api/v1/sign-out')
+    const { status, headers } = await leaving.request('POST', '/api/v1/sign-out')
     t.equal(status, 204)
     t.match(headers.getSetCookie(), strictly([/^atelier-\w+=; Max-Age=0;/]))
     t.equal(
@@ -69,7 +69,7 @@ t.test('a sign-out applies to all nodes and all open connections', async (t) => 
       await openAt(t, second, session.url),
     ]
     const body = { everywhere: true }
-    t.equal((await first.ask('POST', '/api/v1/sign-out', body)).status, 204)
+    t.equal((await first.request('POST', '/api/v1/sign-out', body)).status, 204)
     await Promise.all(open.flatMap(({ ended }) => ended))
     for (const each of [first, second, user]) {
       t.equal(await refusal(each.at(one.address)), 401)
@@ -88,7 +88,7 @@ t.test('a sign-out applies to all nodes and all open connections', async (t) => 
     const stream = await leaving.at(one.address).fetch('/api/v1/events')
     t.equal(stream.status, 200)
     const ended = stream.text().catch(() => 'broken off')
-    const answer = await leaving.at(one.address).ask('POST', '/api/v1/sign-out')
+    const answer = await leaving.at(one.address).request('POST', '/api/v1/sign-out')
     t.match(answer, {
       status: 503,
       body: {
@@ -112,7 +112,7 @@ t.test('a sign-out applies to all nodes and all open connections', async (t) => 
 
   await t.test('a restarted node knows earlier sign-outs', async (t) => {
     const leaving = await cluster.signIn(one)
-    await leaving.ask('POST', '/api/v1/sign-out')
+    await leaving.request('POST', '/api/v1/sign-out')
     await two.kill()
     await two.start()
     t.equal(await refusal(leaving.at(two.address)), 401)
@@ -120,5 +120,5 @@ t.test('a sign-out applies to all nodes and all open connections', async (t) => 
 })
 
 async function refusal(user: ApiUser): Promise<number> {
-  return (await user.ask('GET', '/api/v1/me')).status
+  return (await user.request('GET', '/api/v1/me')).status
 }

@@ -23,17 +23,17 @@ t.test('sessions and jobs run in the images of a site, with real Apptainer', asy
     options: { image, ...more },
   })
   const stop = async ({ id }: SessionAnswer) => {
-    await user.ask('DELETE', `/api/v1/sessions/${id}`)
+    await user.request('DELETE', `/api/v1/sessions/${id}`)
     return user.untilState(id, 'Stopped')
   }
   const outputOf = async (file: string, choices: object, exitCode = 0) => {
     const { id } = await submit(user, { script: join(home, file), ...choices })
     await untilJob(user, id, { exitCode }, WAIT_LIMIT_MS)
-    return (await user.ask<string>('GET', `/api/v1/jobs/${id}/output`)).body
+    return (await user.request<string>('GET', `/api/v1/jobs/${id}/output`)).body
   }
 
   await t.test('users can choose the images, and no other files of their directory', async (t) => {
-    const { body } = await user.ask('POST', '/api/v1/sessions', {
+    const { body } = await user.request('POST', '/api/v1/sessions', {
       ide: 'jupyterlab',
       ...inImage('README.txt'),
     })

@@ -23,7 +23,7 @@ t.test("sessions and jobs get a site's modules from real Lmod", async (t) => {
   const outputOf = async (file: string, name: string, exitCode = 0) => {
     const { id } = await submit(user, { script: join(home, file), cluster: name })
     await untilJob(user, id, { exitCode }, WAIT_LIMIT_MS)
-    return (await user.ask<string>('GET', `/api/v1/jobs/${id}/output`)).body
+    return (await user.request<string>('GET', `/api/v1/jobs/${id}/output`)).body
   }
 
   await t.test('a job runs in the personal environment if no module has a Python', async (t) => {

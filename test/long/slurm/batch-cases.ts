@@ -87,7 +87,7 @@ async function files(t: Test, owner: BatchUser): Promise<void> {
   const { id } = await submit(user, { script: stopped, cluster: 'Slurm' })
   await untilJob(user, id, { state: 'Running' })
   await until(() => readFileSync(join(home, 'both.out'), 'utf8') === 'earlier\nout\n')
-  await user.ask('POST', `/api/v1/jobs/${id}/stop`)
+  await user.request('POST', `/api/v1/jobs/${id}/stop`)
   const { stdout, stderr } = await logs(await ended(id))
   t.equal(stdout, 'out\n')
   t.match(stderr, /^last$/m, 'what it writes after SIGTERM')
@@ -148,7 +148,7 @@ async function counted(t: Test, { script, run, user, slurm }: BatchUser): Promis
   const outcomes = headers.map(async (header, at) => {
     const body = { script: await script(`count-${at}.sh`, `#SBATCH ${header}`), cluster: 'Slurm' }
     const { total } = (
-      await user.ask<DirectivesJson>('POST', '/api/v1/job-choices/directives', body)
+      await user.request<DirectivesJson>('POST', '/api/v1/job-choices/directives', body)
     ).body
     const { clusterJobId, state, reason } = await run(body)
     // The constraint needs more nodes than Atelier has counted.
@@ -177,7 +177,7 @@ async function changed(t: Test, owner: BatchUser): Promise<void> {
     script('changing.sh', `#SBATCH ${options}`, 'echo "$SLURM_CPUS_ON_NODE"')
   const request = { script: await write('-c 2 --hold'), cluster: 'Slurm' }
   const timing = { cron: '@daily', timeZone: 'UTC', request }
-  const schedule = (await user.ask<{ id: string }>('POST', '/api/v1/schedules', timing)).body
+  const schedule = (await user.request<{ id: string }>('POST', '/api/v1/schedules', timing)).body
   const { id } = await submit(user, request)
   const { clusterJobId = '' } = await untilJob(user, id, {
     reason: 'The job is on hold. To start it, run scontrol release.',
@@ -187,12 +187,12 @@ async function changed(t: Test, owner: BatchUser): Promise<void> {
   t.match(await logs(await ended(id)), { stdout: /^2\n$/, stderr: /runs the submitted text/ })
   const again = [`/api/v1/jobs/${id}/run-again`, `/api/v1/schedules/${schedule.id}/run`]
   for (const path of again) {
-    const { status, body } = await user.ask('POST', path)
+    const { status, body } = await user.request('POST', path)
     t.match([status, JSON.stringify(body)].join(' '), /^400 .*at most 8 processors/, path)
   }
   await write('-c 3')
   for (const path of again) {
-    const job = await ended((await user.ask<JobJson>('POST', path)).body.id)
+    const job = await ended((await user.request<JobJson>('POST', path)).body.id)
     t.equal((await logs(job)).stdout, '3\n', path)
   }
   const smuggled = await run({ ...request, args: ['\n#PBS -t 1-2\n#PBS -q long\n'] })

@@ -60,7 +60,7 @@ t.test('batch scripts on a Slurm with accounting', async (t) => {
     await screenshot(page, 'slurm-directives')
     await dialog.getByRole('button', { name: 'Run job' }).click()
     await page.getByText('has 3').waitFor()
-    const [job] = (await user.ask<{ items: JobJson[] }>('GET', '/api/v1/jobs')).body.items
+    const [job] = (await user.request<{ items: JobJson[] }>('GET', '/api/v1/jobs')).body.items
     await page
       .getByText(job?.clusterJobId ?? 'no id', { exact: true })
       .first()

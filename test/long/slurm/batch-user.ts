@@ -44,7 +44,7 @@ export async function startBatchUser(t: Test, slurm: SlurmCluster): Promise<Batc
   ])
   const { atelier, user, home, write, shell } = started
   const wanted = { name: 'cli', scopes: ['read', 'jobs'], expiresInDays: 1 }
-  const { token } = (await user.ask<{ token: string }>('POST', '/api/v1/tokens', wanted)).body
+  const { token } = (await user.request<{ token: string }>('POST', '/api/v1/tokens', wanted)).body
   const environment = { ATELIER_ADDRESS: atelier.address, ATELIER_TOKEN: token }
   const cli = new TestCli({ directory: atelier.directory, environment })
   const ended = (id: string) =>

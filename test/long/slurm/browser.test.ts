@@ -70,7 +70,8 @@ t.test('a user chooses where a session runs, and with which resources', async (t
     await row.getByText(/^Time limit: ends in 5\d minutes$/).waitFor()
     await row.getByText(/Slurm job \d+ · n[123]$/).waitFor()
     await screenshot(page, 'slurm-home')
-    const [session] = (await user.ask<{ items: object[] }>('GET', '/api/v1/sessions')).body.items
+    const [session] = (await user.request<{ items: object[] }>('GET', '/api/v1/sessions')).body
+      .items
     t.match(session, {
       cluster: 'Slurm',
       options: { cpus: 2, timeLimitSeconds: 3600 },
@@ -80,7 +81,8 @@ t.test('a user chooses where a session runs, and with which resources', async (t
   })
 
   await t.test('a job that is submitted in the session has its own memory request', async (t) => {
-    const { items } = (await user.ask<{ items: { url: string }[] }>('GET', '/api/v1/sessions')).body
+    const { items } = (await user.request<{ items: { url: string }[] }>('GET', '/api/v1/sessions'))
+      .body
     const sbatch = `SLURM_CONF=${slurm.conf} sbatch -W -n 2 --mem-per-cpu=100M -o out --wrap 'srun echo task'`
     const line = `cd "$ATELIER_DIRECTORY" && ${sbatch} >/dev/null; cat out`
     const output = await runInSession(user, items[0] ?? { url: '' }, line)
@@ -89,7 +91,10 @@ t.test('a user chooses where a session runs, and with which resources', async (t
 
   await t.test('a suspended session says so, refuses requests, and continues', async (t) => {
     const { items } = (
-      await user.ask<{ items: { url: string; clusterJobId: string }[] }>('GET', '/api/v1/sessions')
+      await user.request<{ items: { url: string; clusterJobId: string }[] }>(
+        'GET',
+        '/api/v1/sessions',
+      )
     ).body
     const [session = { url: '', clusterJobId: '' }] = items
     const message = page.getByText('The cluster has suspended this session.')
@@ -100,7 +105,7 @@ t.test('a user chooses where a session runs, and with which resources', async (t
     await page.getByText('Suspended', { exact: true }).waitFor()
     t.ok(await waiting, 'a request that already waits gets its answer')
     await screenshot(page, 'slurm-suspended')
-    t.match(await user.ask('GET', `${session.url}api/status`), {
+    t.match(await user.request('GET', `${session.url}api/status`), {
       status: 503,
       body: { error: { code: 'SESSION_SUSPENDED' } },
     })
@@ -121,7 +126,7 @@ t.test('a user chooses where a session runs, and with which resources', async (t
     await dialog.getByRole('button', { name: 'Run job' }).click()
     await page.getByText('has 3').waitFor()
     await screenshot(page, 'slurm-job')
-    const [job] = (await user.ask<{ items: object[] }>('GET', '/api/v1/jobs')).body.items
+    const [job] = (await user.request<{ items: object[] }>('GET', '/api/v1/jobs')).body.items
     t.match(job, { options: { queue: 'long', cpus: 3 }, limits: { cpus: 3 } })
   })
 

@@ -57,7 +57,7 @@ await t.test('Local work stays managed after Slurm has become the default', asyn
     session,
     `SLURM_CONF=${slurm.conf} sbatch -J own -o own.out --wrap '${work}'; until [ -s begun ]; do sleep 0.2; done`,
   )
-  await again.ask('DELETE', `/api/v1/sessions/${session.id}`)
+  await again.request('DELETE', `/api/v1/sessions/${session.id}`)
   await again.untilState(session.id, 'Stopped')
   t.notOk(existsSync(`/proc/${pid}`))
   writeFileSync(join(home, 'go'), '')
@@ -75,15 +75,15 @@ const ada = user.at(node.address)
 
 await t.test('pages submit nothing to Slurm, and Local takes no new work', async (t) => {
   for (const path of ['/versions', '/projects', '/files'])
-    t.equal((await ada.ask('GET', `/api/v1${path}`)).status, 200, path)
-  t.match((await ada.ask('GET', '/api/v1/files/disk')).body, {
+    t.equal((await ada.request('GET', `/api/v1${path}`)).status, 200, path)
+  t.match((await ada.request('GET', '/api/v1/files/disk')).body, {
     use: { fileSystem: { used: Number } },
   })
   t.equal((await slurm.run('squeue', '--noheader', '--states=all', '--format=%j')).stdout, 'own')
   const refused = { error: { code: 'CLUSTER_UNKNOWN', message: /Available: Slurm\.$/ } }
-  t.match((await ada.ask('POST', '/api/v1/jobs', { script, cluster: 'Local' })).body, refused)
+  t.match((await ada.request('POST', '/api/v1/jobs', { script, cluster: 'Local' })).body, refused)
   t.match(
-    (await ada.ask('POST', '/api/v1/sessions', { ide: 'jupyterlab', cluster: 'Local' })).body,
+    (await ada.request('POST', '/api/v1/sessions', { ide: 'jupyterlab', cluster: 'Local' })).body,
     refused,
   )
   t.equal(await runJob(ada, { script }), 'Slurm\n')
@@ -111,7 +111,7 @@ await t.test('a full home is named, and the page Files still works', async (t) =
   t.teardown(() => execa('umount', ['--lazy', folder]))
   await runAs(account, ['touch', join(folder, 'last')])
   t.match((await ada.start('jupyterlab', 'Failed')).reason, `Your home directory ${home} is full.`)
-  t.equal((await ada.ask('GET', '/api/v1/files')).status, 200)
+  t.equal((await ada.request('GET', '/api/v1/files')).status, 200)
 })
 
 await t.test(

@@ -62,7 +62,7 @@ t.test('batch scripts run as with sbatch', async (t) => {
       .split('\n')
       .filter(Boolean)
   const tasksOf = async (id: string) =>
-    (await user.ask<{ items: JobTask[] }>('GET', `/api/v1/jobs/${id}/tasks`)).body.items
+    (await user.request<{ items: JobTask[] }>('GET', `/api/v1/jobs/${id}/tasks`)).body.items
 
   /** Waits for the end of a job. Slurm would keep a requeued job waiting for two minutes. */
   const outcome = async (folder: string, id: string) => {
@@ -124,7 +124,7 @@ t.test('batch scripts run as with sbatch', async (t) => {
     await page.getByText('Of 5 tasks: 2 ended (2 without success), 2 running, 1 waiting.').waitFor()
     await screenshot(page, 'slurm-array')
     t.match(await cli.run('job', 'stop', id, '--task=9'), { stderr: /no such task/ })
-    await user.ask('POST', `/api/v1/jobs/${id}/stop`)
+    await user.request('POST', `/api/v1/jobs/${id}/stop`)
     await ended(id)
     t.equal((await tasksOf(id)).at(-1)?.state, 'Canceled')
   })
@@ -133,7 +133,7 @@ t.test('batch scripts run as with sbatch', async (t) => {
     const path = await script('again.sh', `${HEAD} --requeue`, REQUEUE)
     const { id } = await submit(user, { script: path, cluster: 'Slurm' })
     t.match((await untilJob(user, id, { state: 'Suspended' })).reason, /^It waits for round 2/)
-    await user.ask('POST', `/api/v1/jobs/${id}/stop`)
+    await user.request('POST', `/api/v1/jobs/${id}/stop`)
     t.equal((await ended(id)).state, 'Killed')
   })
 })

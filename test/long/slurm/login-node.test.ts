@@ -66,7 +66,7 @@ const cluster = await startTestCluster(t, {
   },
 })
 const user = await cluster.signIn(cluster.nodes[0] as TestNode)
-await user.ask('PUT', '/api/v1/secrets/API_KEY', { valueBase64: btoa('made-up-4711') })
+await user.request('PUT', '/api/v1/secrets/API_KEY', { valueBase64: btoa('made-up-4711') })
 
 /** Logs in with a real sshd, where the user chooses R and the repositories by hand. */
 async function plainLogin() {
@@ -99,7 +99,7 @@ async function session(where: string) {
   return {
     run: (line: string) => runInSession(user, started, line),
     end: async () => {
-      await user.ask('DELETE', `/api/v1/sessions/${started.id}`)
+      await user.request('DELETE', `/api/v1/sessions/${started.id}`)
       await user.untilState(started.id, 'Stopped')
     },
   }

@@ -94,7 +94,10 @@ async function endedJobs(
   const jobs: JobJson[] = []
   for (let cursor = ''; ;) {
     const path = `/api/v1/jobs?limit=200&cluster=${HPC}${cursor}`
-    const { status, body } = await user.ask<{ items: JobJson[]; next: string | null }>('GET', path)
+    const { status, body } = await user.request<{ items: JobJson[]; next: string | null }>(
+      'GET',
+      path,
+    )
     if (status === 503) return undefined
     jobs.push(...body.items.filter(({ id }) => submitted.has(id)))
     if (body.next === null) break

@@ -17,7 +17,7 @@ t.test('sessions and jobs on Slurm outlive the node that manages them', async (t
   const scripts = await JobScripts.in(await dataDirectory(t))
   const there = user.at(two.address)
   const keep = (id: string, until: Date | null) =>
-    there.ask('PUT', `/api/v1/sessions/${id}/keep`, { until })
+    there.request('PUT', `/api/v1/sessions/${id}/keep`, { until })
   // Otherwise, the idle policy could stop one session while the other still starts.
   const startKept = async (ide: string) => {
     const session = await user.start(ide, 'Active', ON_SLURM)
@@ -26,7 +26,7 @@ t.test('sessions and jobs on Slurm outlive the node that manages them', async (t
   }
   const [jupyter, vscode] = await Promise.all([startKept('jupyterlab'), startKept('vscode')])
 
-  await user.ask('POST', '/api/v1/nodes/node-2/drain')
+  await user.request('POST', '/api/v1/nodes/node-2/drain')
   const go = `${scripts.directory}/held.sh.go`
   const script = await scripts.write(
     'held.sh',
@@ -35,7 +35,7 @@ t.test('sessions and jobs on Slurm outlive the node that manages them', async (t
   const job = await submit(user, { script, cluster: HPC })
   t.equal(job.node, 'node-1')
   await untilJob(user, job.id, { state: 'Running' })
-  await user.ask('POST', '/api/v1/nodes/node-2/undrain')
+  await user.request('POST', '/api/v1/nodes/node-2/undrain')
 
   const kernel = await startKernel(there, jupyter.url)
   const where = 'import os; print("Slurm job", os.environ["SLURM_JOB_ID"])'
@@ -81,7 +81,7 @@ t.test('sessions and jobs on Slurm outlive the node that manages them', async (t
     }
     await until(async () => (await jobNow(there, job.id)).node === 'node-2')
     const path = `/api/v1/sessions/${jupyter.id}`
-    t.match(await there.ask('PATCH', path, { name: 'still here' }), { status: 200 })
+    t.match(await there.request('PATCH', path, { name: 'still here' }), { status: 200 })
     await scripts.release(script)
     t.match(await untilJob(there, job.id, { state: 'Finished' }), {
       exitCode: 3,
@@ -107,7 +107,7 @@ t.test('sessions and jobs on Slurm outlive the node that manages them', async (t
     const [, cancelled = ''] = /^Slurm job (\d+)$/m.exec(await kernel.run(where)) ?? []
     await slurm.run('scancel', cancelled)
     await until(async () => /Stopped|Failed/.test((await there.session(jupyter.id)).state))
-    t.match(await there.ask('POST', `/api/v1/sessions/${jupyter.id}/restart`), { status: 202 })
+    t.match(await there.request('POST', `/api/v1/sessions/${jupyter.id}/restart`), { status: 202 })
     const again = await until(async () => {
       const now = await there.session(jupyter.id)
       return now.state !== 'Starting' && now
@@ -119,7 +119,7 @@ t.test('sessions and jobs on Slurm outlive the node that manages them', async (t
   })
 
   await t.test('no job stays in Slurm after the last session is stopped', async () => {
-    await user.at(one.address).ask('DELETE', `/api/v1/sessions/${jupyter.id}`)
+    await user.at(one.address).request('DELETE', `/api/v1/sessions/${jupyter.id}`)
     await there.untilState(jupyter.id, 'Stopped')
     const active = ['--noheader', '--states=PENDING,RUNNING,COMPLETING', '--format=%j']
     await until(async () => (await slurm.run('squeue', ...active)).stdout === '')

@@ -59,7 +59,7 @@ t.test("only a session's owner can connect", async (t) => {
       const kernel = await startKernel(owner, jupyter.url)
       t.equal(await kernel.run('print(6 * 7)'), '42\n')
       t.equal(await laptop.output(`ssh ${jupyter.id}.atelier id -un`), accounts[0].name)
-      await owner.ask('DELETE', `/api/v1/sessions/${jupyter.id}`)
+      await owner.request('DELETE', `/api/v1/sessions/${jupyter.id}`)
     },
   )
 
@@ -98,7 +98,7 @@ t.test("only a session's owner can connect", async (t) => {
     const shell = laptop.start(`ssh ${id}.atelier 'echo ready; cat'`)
     await shell.until(/ready/)
     const began = performance.now()
-    await admin.at(holder.address).ask('PUT', `/api/v1/users/${accounts[0].name}/lock`, {})
+    await admin.at(holder.address).request('PUT', `/api/v1/users/${accounts[0].name}/lock`, {})
     t.equal((await shell.ended).exitCode, 255)
     t.comment(`ssh ended after ${Math.round(performance.now() - began)} ms`)
   })

@@ -41,7 +41,7 @@ t.test('SSH through two nodes', async (t) => {
       const { id } = await user.start(ide, 'Active', { folder })
       const line = `atelier ssh ${id} -- 'pwd; atelier session list | grep -c ${id}'`
       t.equal(await output(line), `${folder}\n1`)
-      await user.ask('DELETE', `/api/v1/sessions/${id}`)
+      await user.request('DELETE', `/api/v1/sessions/${id}`)
     })
   }
 
@@ -58,7 +58,7 @@ t.test('SSH through two nodes', async (t) => {
       }
       await say('before')
       for (const node of cluster.nodes) {
-        t.equal((await user.ask('POST', `/api/v1/nodes/${node.name}/drain`)).status, 200)
+        t.equal((await user.request('POST', `/api/v1/nodes/${node.name}/drain`)).status, 200)
         await say(`drained ${node.name}`)
         await node.change(BUILT_PROGRAM)
         await say(`restarted ${node.name}`)

@@ -51,7 +51,7 @@ t.test('a laptop signs in', async (t) => {
 
     await output('node atelier.js logout')
     t.match(await run(`${ssh} true`), { exitCode: 255, stderr: /Run: atelier login URL/ })
-    const { body } = await user.ask<{ items: { name: string }[] }>('GET', '/api/v1/tokens')
+    const { body } = await user.request<{ items: { name: string }[] }>('GET', '/api/v1/tokens')
     t.strictSame(
       body.items.filter(({ name }) => name.includes('login')),
       [],
@@ -129,7 +129,7 @@ t.test('a laptop signs in', async (t) => {
     ])
       t.notOk(await reachesSecond(ssh), ssh)
     await logIn(user)
-    t.notMatch(JSON.stringify((await user.ask('GET', '/api/v1/tokens')).body), tokenId)
+    t.notMatch(JSON.stringify((await user.request('GET', '/api/v1/tokens')).body), tokenId)
     await output(`atelier logout --server ${there.address}`)
     t.match(await run(`ssh ${host} true`), { exitCode: 255, stderr: /not signed in/ })
     t.notOk(await reachesSecond('atelier ssh thesis'))

@@ -24,7 +24,7 @@ t.test('SSH into sessions on Slurm', async (t) => {
     const job = await laptop.output(`ssh ${ide}.atelier 'echo $SLURM_JOB_ID'`)
     t.match(session, { clusterJobId: new RegExp(`^${job}$`) }, `${ide}: commands run in the job`)
     if (ide === 'ssh') await testSshWork(t, laptop, ide, () => atelier.kill('node'))
-    await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+    await user.request('DELETE', `/api/v1/sessions/${session.id}`)
     await user.untilState(session.id, 'Stopped')
   }
 

@@ -33,7 +33,7 @@ t.test('SSH into a session', async (t) => {
   await t.test('needs no login on the server itself, and leaves no token', async (t) => {
     const cli = new TestCli({ directory: atelier.directory })
     t.match(await cli.run('ssh', id, '--', 'echo', 'inside'), { code: 0, stdout: /^inside/ })
-    t.notMatch(JSON.stringify((await user.ask('GET', '/api/v1/tokens')).body), /atelier ssh/)
+    t.notMatch(JSON.stringify((await user.request('GET', '/api/v1/tokens')).body), /atelier ssh/)
   })
 
   await t.test('ssh refuses a host key that the server has not sent', async (t) => {
@@ -50,7 +50,7 @@ t.test('SSH into a session', async (t) => {
     const shell = await openShell()
     await configure('[limits."*"]\nssh = false')
     t.match(await shell.ended, { exitCode: 255, stderr: /does not allow you to use SSH/ })
-    t.equal((await user.ask('POST', '/api/v1/sessions', { ide: 'ssh' })).status, 403)
+    t.equal((await user.request('POST', '/api/v1/sessions', { ide: 'ssh' })).status, 403)
     await configure('')
   })
 
@@ -62,7 +62,7 @@ t.test('SSH into a session', async (t) => {
       )
       t.ok(isRunning(pid))
       const shell = await openShell()
-      await user.ask('DELETE', `/api/v1/sessions/${id}`)
+      await user.request('DELETE', `/api/v1/sessions/${id}`)
       await user.untilState(id, 'Stopped')
       t.equal((await shell.ended).exitCode, 255)
       await until(() => !isRunning(pid))
@@ -73,11 +73,11 @@ t.test('SSH into a session', async (t) => {
 
   await t.test('a revoked token closes its connections', async (t) => {
     const shell = await openShell()
-    await user.ask('DELETE', `/api/v1/tokens/${tokenId}`)
+    await user.request('DELETE', `/api/v1/tokens/${tokenId}`)
     t.match(await shell.ended, { exitCode: 255, stderr: /Run: atelier login/ })
   })
 
-  await user.ask('DELETE', `/api/v1/sessions/${id}?force=true`)
+  await user.request('DELETE', `/api/v1/sessions/${id}?force=true`)
   await user.untilState(id, 'Stopped')
-  await user.ask('DELETE', `/api/v1/sessions/${id}`)
+  await user.request('DELETE', `/api/v1/sessions/${id}`)
 })

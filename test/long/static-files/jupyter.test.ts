@@ -41,7 +41,7 @@ await t.test('the first JupyterLab is loaded while its session starts', async (t
   // The session's login waits for this file.
   await write('.profile', 'until [ -e ~/go ]; do sleep 0.1; done\n')
   const { id } = await user.start('jupyterlab', 'Starting')
-  const { body: list } = await started.user.ask<string[]>('GET', '/ide-files/start/jupyterlab')
+  const { body: list } = await started.user.request<string[]>('GET', '/ide-files/start/jupyterlab')
   const left = new Set(list.map((path) => line.address + path))
   page.on('requestfinished', (request) => left.delete(request.url()))
   line.take()
@@ -62,7 +62,7 @@ await t.test('the first JupyterLab is loaded while its session starts', async (t
 })
 
 await t.test('the dialog for a new session loads the IDE that is chosen', async (t) => {
-  const { body: list } = await started.user.ask<string[]>(
+  const { body: list } = await started.user.request<string[]>(
     'GET',
     '/ide-files/start/jupyter-notebook',
   )

@@ -11,7 +11,7 @@ t.test('a further RStudio loads its program from the cache', async (t) => {
   const user = (await signIn(atelier.signInLink)).at(line.address)
   const browser = await openBrowser(t)
   await browser.signIn(user)
-  const { body: list } = await user.ask<string[]>('GET', '/ide-files/start/rstudio')
+  const { body: list } = await user.request<string[]>('GET', '/ide-files/start/rstudio')
   const visit = async () => {
     await browser.page.goto('about:blank')
     const session = await user.start('rstudio')

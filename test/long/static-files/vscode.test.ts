@@ -25,7 +25,7 @@ async function open({ url }: SessionAnswer): Promise<void> {
 
 await t.test('the first VS Code loads the files that the start page lists', async (t) => {
   await writeFile(join(home, 'notes.md'), '# A heading\n')
-  const { body: list } = await user.ask<string[]>('GET', '/ide-files/start/vscode')
+  const { body: list } = await user.request<string[]>('GET', '/ide-files/start/vscode')
   const session = await user.start('vscode')
   line.take()
   await open(session)

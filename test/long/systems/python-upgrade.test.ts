@@ -51,7 +51,7 @@ await t.test("JupyterLab 4.5 works on Red Hat's Python 3.9", async (t) => {
   await notebook.start(1)
   await notebook.output(1).getByText('(3, 9)').waitFor()
   await browser.page.goto('about:blank')
-  await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+  await user.request('DELETE', `/api/v1/sessions/${session.id}`)
   await user.untilState(session.id, 'Stopped')
 })
 
@@ -64,7 +64,7 @@ await t.test('after the upgrade, list, API and doctor name the cause and the fix
   const { stdout } = await ide('list')
   t.match(stdout, /JupyterLab +failed +fix: .*ide install jupyterlab/)
   t.match(stdout, told)
-  const refused = await user.ask('POST', '/api/v1/sessions', { ide: 'jupyterlab' })
+  const refused = await user.request('POST', '/api/v1/sessions', { ide: 'jupyterlab' })
   t.match(JSON.stringify(refused.body), new RegExp(`${told.source}.*ide install jupyterlab`))
   const found = await examined(['ides'], { 'ides.directory': directory })
   t.match(found.of('ides'), new RegExp(`^failed: .*${told.source}.*ide install jupyterlab$`))

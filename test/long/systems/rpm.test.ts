@@ -152,7 +152,7 @@ t.test('a removal stops the services, and keeps sessions, secrets and data', asy
   await untilReady()
   const ada = await signIn()
   const kernels = await until(async () => {
-    const { status, body } = await ada.ask<unknown[]>('GET', `${session.url}api/kernels`)
+    const { status, body } = await ada.request<unknown[]>('GET', `${session.url}api/kernels`)
     return status === 200 && body
   })
   t.equal(kernels.length, 2)

@@ -11,12 +11,14 @@ t.test('running nodes fill an empty database', async (t) => {
   const settings = { cluster: { lease_seconds: 10 } }
   const { cluster, one, two, user, scripts } = await startTwoNodes(t, { settings })
   const sessions = [await usedSession(user, one), await usedSession(user, two)] as const
-  await user.ask('PATCH', `/api/v1/sessions/${sessions[1].id}`, { name: 'renamed' })
+  await user.request('PATCH', `/api/v1/sessions/${sessions[1].id}`, { name: 'renamed' })
   const held = await scripts.held('held.sh')
   const job = await submit(user, { script: held })
   await untilJob(user, job.id, { state: 'Running' })
   const load = steadyRequests(t, async () => {
-    const answers = await Promise.all(sessions.map(({ url }) => user.ask('GET', `${url}api/told`)))
+    const answers = await Promise.all(
+      sessions.map(({ url }) => user.request('GET', `${url}api/told`)),
+    )
     return answers.every(({ status }) => status === 200) ? undefined : JSON.stringify(answers)
   })
 
@@ -52,10 +54,10 @@ t.test('running nodes fill an empty database', async (t) => {
       await two.kill()
       await user.untilState(session.id, 'Lost')
       await stop(user, session)
-      t.match(await user.ask('DELETE', `/api/v1/sessions/${session.id}`), { status: 204 })
+      t.match(await user.request('DELETE', `/api/v1/sessions/${session.id}`), { status: 204 })
       await two.start()
       await until(async () => (await plainIdesIn(two.directory)).length === 0)
-      t.match(await user.ask('GET', `/api/v1/sessions/${session.id}`), { status: 404 })
+      t.match(await user.request('GET', `/api/v1/sessions/${session.id}`), { status: 404 })
     },
   )
 })

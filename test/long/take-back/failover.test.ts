@@ -13,7 +13,8 @@ t.test('a standby is promoted while it lags', async (t) => {
   const { one, two, user, scripts } = await startTwoNodes(t, { replicated, settings })
   // Each statement has its own connection, because a pool fails for a moment after the failover.
   const query = (text: string) => sql(replicated.primary, text)
-  const drain = (node: string, verb = 'drain') => user.ask('POST', `/api/v1/nodes/${node}/${verb}`)
+  const drain = (node: string, verb = 'drain') =>
+    user.request('POST', `/api/v1/nodes/${node}/${verb}`)
   const releaseSchedule = () => query('update atelier.schedules set held_until = null')
   const [stopped, restarted] = await Promise.all([usedSession(user, one), usedSession(user, two)])
 
@@ -27,13 +28,13 @@ t.test('a standby is promoted while it lags', async (t) => {
   await untilJob(user, blocker.id, { state: 'Running' })
   const scheduled = await scripts.write('scheduled.sh', '')
   const request = { script: scheduled }
-  await user.ask('POST', '/api/v1/schedules', { cron: '0 0 1 1 *', missed: 'once', request })
+  await user.request('POST', '/api/v1/schedules', { cron: '0 0 1 1 *', missed: 'once', request })
   await query(
     `update atelier.schedules set next_at = date_trunc('year', now(), 'UTC'), held_until = now() + interval '1 day'`,
   )
   await query(`insert into atelier.users (user_name) values ('leaver')`)
   await replicated.lag()
-  await user.ask('PUT', '/api/v1/users/leaver/lock', { reason: 'left' })
+  await user.request('PUT', '/api/v1/users/leaver/lock', { reason: 'left' })
   await drain(one.name)
   await releaseSchedule()
   await untilJob(user, moved.id, { node: two.name })
@@ -53,7 +54,7 @@ t.test('a standby is promoted while it lags', async (t) => {
   await Promise.all([stop(user, stopped), stop(user, restarted)])
   const [newestRun, later] = await Promise.all([restart(user, restarted), usedSession(user, two)])
   const load = steadyRequests(t, async () => {
-    const asked = [later, restarted].map(({ url }) => user.ask('GET', `${url}api/told`))
+    const asked = [later, restarted].map(({ url }) => user.request('GET', `${url}api/told`))
     const answers = await Promise.all(asked)
     return answers.every(({ status }) => status === 200) ? undefined : JSON.stringify(answers)
   })
@@ -91,8 +92,11 @@ t.test('a standby is promoted while it lags', async (t) => {
     const locks = () => query('select lock_reason from atelier.users where locked_at is not null')
     await until(async () => (await locks()).length > 0)
     t.strictSame(await locks(), [{ lock_reason: 'left' }])
-    await user.ask('DELETE', '/api/v1/users/leaver/lock')
-    t.match((await user.ask('GET', '/api/v1/users/leaver')).body, { name: 'leaver', lock: null })
+    await user.request('DELETE', '/api/v1/users/leaver/lock')
+    t.match((await user.request('GET', '/api/v1/users/leaver')).body, {
+      name: 'leaver',
+      lock: null,
+    })
     t.strictSame(await locks(), [])
   })
 

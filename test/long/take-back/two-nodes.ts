@@ -26,13 +26,13 @@ export async function usedSession(user: ApiUser, { name: node }: TestNode, more:
 
 /** Stops a session and waits until it has ended. */
 export async function stop(user: ApiUser, { id }: Pick<SessionAnswer, 'id'>): Promise<void> {
-  await user.ask('DELETE', `/api/v1/sessions/${id}`)
+  await user.request('DELETE', `/api/v1/sessions/${id}`)
   await user.untilState(id, 'Stopped')
 }
 
 /** Starts a stopped session again, and returns the state of its new IDE after one change. */
 export async function restart(user: ApiUser, session: Pick<SessionAnswer, 'id' | 'url'>) {
-  await user.ask('POST', `/api/v1/sessions/${session.id}/restart`)
+  await user.request('POST', `/api/v1/sessions/${session.id}/restart`)
   await user.untilState(session.id, 'Active')
   return told(user, session, 'remember')
 }

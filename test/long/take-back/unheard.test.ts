@@ -8,7 +8,7 @@ import { until } from '../../fixtures/until.ts'
 import { startTwoNodes, stop, usedSession } from './two-nodes.ts'
 
 async function statesAt(user: ApiUser): Promise<object> {
-  const { body } = await user.ask('GET', '/api/v1/sessions')
+  const { body } = await user.request('GET', '/api/v1/sessions')
   const { items = [] } = body as { items?: readonly { id: string; state: string }[] }
   return Object.fromEntries(items.map(({ id, state }) => [id, state]))
 }
@@ -29,7 +29,7 @@ t.test("a failover loses changes that the sessions' node has not heard of", asyn
   const rowOf = ({ id }: { id: string }) => until(async () => (await store.some([id]))[0])
   const started = await store.insert({ ...(await rowOf(heard)), id: 'unheardstart' })
   await store.restart(restarted.id, (await rowOf(restarted)).version, two.name)
-  await user.ask('DELETE', `/api/v1/sessions/${stopped.id}`)
+  await user.request('DELETE', `/api/v1/sessions/${stopped.id}`)
   const unheard = { [started.id]: 'Starting', [restarted.id]: 'Starting', [stopped.id]: 'Stopping' }
   const before = { ...unheard, [heard.id]: 'Active' }
   await until(async () => isDeepStrictEqual(await statesAt(user), before))

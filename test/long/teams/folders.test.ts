@@ -44,11 +44,11 @@ t.test('users share team folders on two nodes', async (t) => {
   const members = '/api/v1/teams/survey/members'
   const settled = (team = 'survey') =>
     until(async () => {
-      const { body } = await admin.ask<{ items: TeamJson[] }>('GET', '/api/v1/teams?all=true')
+      const { body } = await admin.request<{ items: TeamJson[] }>('GET', '/api/v1/teams?all=true')
       return body.items.find(({ name, state }) => name === team && state === 'ready')
     })
   const scopes = ['read', 'files', 'admin']
-  const created = await admin.ask<{ token: string }>('POST', '/api/v1/tokens', {
+  const created = await admin.request<{ token: string }>('POST', '/api/v1/tokens', {
     name: 'a',
     expiresInDays: 1,
     scopes,
@@ -94,14 +94,17 @@ t.test('users share team folders on two nodes', async (t) => {
     for (const [user, account, expected] of cases) {
       const { id } = await submit(user, { script })
       await untilJob(user, id, { state: 'Finished' })
-      t.equal((await user.ask<string>('GET', `/api/v1/jobs/${id}/output`)).body.trim(), expected)
+      t.equal(
+        (await user.request<string>('GET', `/api/v1/jobs/${id}/output`)).body.trim(),
+        expected,
+      )
       t.equal(await inShell(account), expected)
     }
   })
 
   await t.test('only owners manage members, and the last one cannot leave', async (t) => {
     const statusOf = async (user: ApiUser, method: string, path: string, body?: object) =>
-      (await user.ask(method, path, body)).status
+      (await user.request(method, path, body)).status
     t.equal(await statusOf(bob, 'PUT', `${members}/${editor.name}`, { role: 'owner' }), 403)
     t.equal(await statusOf(cat, 'POST', '/api/v1/teams/survey/repair'), 403)
     t.equal(await statusOf(ann, 'DELETE', `${members}/${owner.name}`), 403)
@@ -156,7 +159,7 @@ t.test('users share team folders on two nodes', async (t) => {
   )
 
   await t.test('a removal succeeds while the folder is still busy', async (t) => {
-    await ann.ask('PUT', `${members}/${stranger.name}`, { role: 'editor' })
+    await ann.request('PUT', `${members}/${stranger.name}`, { role: 'editor' })
     await settled()
     await execa('tar', ['--acls', '-C', directory, '-cf', join(base, 'backup.tar'), 'survey'])
     const hold = (time: string) =>
@@ -192,11 +195,11 @@ t.test('users share team folders on two nodes', async (t) => {
 
   await t.test("a deleted team's name is not free for other users", async (t) => {
     const create = async (user: ApiUser) =>
-      (await user.ask('POST', '/api/v1/teams', { name: 'old' })).status
+      (await user.request('POST', '/api/v1/teams', { name: 'old' })).status
     await create(ann)
-    await ann.ask('DELETE', '/api/v1/teams/old')
+    await ann.request('DELETE', '/api/v1/teams/old')
     t.strictSame([await create(bob), await create(admin), await create(ann)], [409, 409, 201])
-    await ann.ask('DELETE', '/api/v1/teams/old')
+    await ann.request('DELETE', '/api/v1/teams/old')
     await execa('install', [
       '-d',
       '-m',
@@ -210,7 +213,7 @@ t.test('users share team folders on two nodes', async (t) => {
 
   await t.test('a renamed account keeps its files', async (t) => {
     const account = await makeAccount(t)
-    await ann.ask('PUT', `${members}/${account.name}`, { role: 'editor' })
+    await ann.request('PUT', `${members}/${account.name}`, { role: 'editor' })
     await settled()
     await runAs(account, ['touch', `${folder}/thesis`])
     await execa('usermod', ['--login', `${account.name}-new`, account.name])
@@ -218,7 +221,7 @@ t.test('users share team folders on two nodes', async (t) => {
     await execa('usermod', ['--login', account.name, `${account.name}-new`])
     await until(async () => (await inShell(account)) === 'reads\nwrites')
     t.equal(statSync(`${folder}/thesis`).uid, account.uid)
-    await ann.ask('DELETE', `${members}/${account.name}`)
+    await ann.request('DELETE', `${members}/${account.name}`)
     await settled()
   })
 
@@ -226,7 +229,9 @@ t.test('users share team folders on two nodes', async (t) => {
     const many = `mkdir ${folder}/many; cd ${folder}/many; seq 20000 | xargs touch`
     await execa('setpriv', [`--reuid=${owner.uid}`, 'sh', '-c', many])
     const at = ann.at(second.address)
-    const change = at.ask('PUT', `${members}/@${group}`, { role: 'editor' }).catch(() => undefined)
+    const change = at
+      .request('PUT', `${members}/@${group}`, { role: 'editor' })
+      .catch(() => undefined)
     await until(async () => (await runAs(reader, ['test', '-w', folder])).exitCode === 0)
     await second.kill()
     await change
@@ -242,7 +247,7 @@ t.test('users share team folders on two nodes', async (t) => {
     const withUid = await makeAccount(t, { options: ['--uid', leaversUid] })
     await until(async () => (await inShell(withUid)) === '')
     await execa('userdel', ['--remove', withUid.name])
-    const released = await admin.ask('POST', `/api/v1/users/${editor.name}/release`, {})
+    const released = await admin.request('POST', `/api/v1/users/${editor.name}/release`, {})
     t.equal(released.status, 200)
     t.match(JSON.stringify(released.body), 'The team lab has lost its last owner.')
     t.match((await settled('lab')).note, 'This team has no owner.')
@@ -252,8 +257,11 @@ t.test('users share team folders on two nodes', async (t) => {
   await t.test(
     'an administrator gives the folder a new owner, and the log has it all',
     async (t) => {
-      t.equal((await admin.ask('PUT', `${members}/${reader.name}`, { role: 'owner' })).status, 200)
-      t.equal((await cat.ask('DELETE', `${members}/${owner.name}`)).status, 200)
+      t.equal(
+        (await admin.request('PUT', `${members}/${reader.name}`, { role: 'owner' })).status,
+        200,
+      )
+      t.equal((await cat.request('DELETE', `${members}/${owner.name}`)).status, 200)
       await settled()
       t.equal(await inShell(owner), '')
       t.equal(readFileSync(join(folder, 'data'), 'utf8'), '1\n')
@@ -271,10 +279,10 @@ t.test('users share team folders on two nodes', async (t) => {
   await t.test('a change that the file system refuses is shown, and follows later', async (t) => {
     await execa('mount', ['--bind', '-o', 'ro', directory, directory])
     const path = `${members}/${owner.name}`
-    const change = await cat.ask('PUT', path, { role: 'reader' })
+    const change = await cat.request('PUT', path, { role: 'reader' })
     const note = `The file system reports EROFS for ${folder}.`
     await until(async () =>
-      JSON.stringify((await cat.ask('GET', '/api/v1/teams')).body).includes(note),
+      JSON.stringify((await cat.request('GET', '/api/v1/teams')).body).includes(note),
     )
     await execa('umount', [directory])
     t.equal(change.status, 200)
@@ -284,7 +292,7 @@ t.test('users share team folders on two nodes', async (t) => {
 
   await t.test('the dashboard has the file system of the teams', async (t) => {
     const listed = async () =>
-      JSON.stringify((await admin.ask('GET', '/api/v1/dashboard/disks')).body)
+      JSON.stringify((await admin.request('GET', '/api/v1/dashboard/disks')).body)
     await t.resolves(until(async () => (await listed()).includes(`${directory} (team folders)`)))
   })
 
@@ -296,7 +304,7 @@ t.test('users share team folders on two nodes', async (t) => {
     t.teardown(() => execa('umount', [directory]))
     chmodSync(directory, 0o755)
     t.match(await found(), /^failed: ACLs do not work on the file system of .* \(ENOTSUP\)/)
-    t.equal((await cat.ask('POST', '/api/v1/teams', { name: 'none' })).status, 409)
+    t.equal((await cat.request('POST', '/api/v1/teams', { name: 'none' })).status, 409)
     t.notOk(existsSync(join(directory, 'none')))
   })
 })

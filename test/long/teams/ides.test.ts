@@ -82,7 +82,7 @@ t.test('a team works in the real IDEs', async (t) => {
   async function jupyterOf({ user }: Person) {
     const session = await user.start('jupyterlab')
     const ask = <T>(method: string, path: string, body?: object) =>
-      user.ask<T>(method, `${session.url}api/contents/${path}`, body)
+      user.request<T>(method, `${session.url}api/contents/${path}`, body)
     const save = async (path: string, source = '1') => {
       const content: unknown = JSON.parse(notebookText([source]))
       return (await ask('PUT', path, { type: 'notebook', content })).status
@@ -103,7 +103,7 @@ t.test('a team works in the real IDEs', async (t) => {
     'members find the team folder among their projects, and strangers do not',
     async (t) => {
       const projectsOf = async ({ user }: Person) =>
-        (await user.ask<{ items: ProjectJson[] }>('GET', '/api/v1/projects')).body.items
+        (await user.request<{ items: ProjectJson[] }>('GET', '/api/v1/projects')).body.items
           .map(({ kind, path }) => `${kind} ${path}`)
           .toSorted()
       t.strictSame(await projectsOf(reader), [
@@ -145,7 +145,7 @@ t.test('a team works in the real IDEs', async (t) => {
     await ada.sh(`cd ${TEAM}/.Trash-team; grep -x Path=first.ipynb info/*; mv files/first.ipynb ..`)
     t.equal((await bens.ask('DELETE', 'teams/lab')).status, 204)
     t.ok(existsSync(`${TEAM}/first.ipynb`))
-    await ben.user.ask('GET', '/api/v1/projects')
+    await ben.user.request('GET', '/api/v1/projects')
     t.ok(existsSync(`${ben.home}/teams/lab`), 'the search for projects links it again')
   })
 
@@ -166,7 +166,7 @@ t.test('a team works in the real IDEs', async (t) => {
     await page.getByText('You trust this folder').waitFor()
     for (const name of ['python3', 'ir']) {
       const body = { path: `teams/lab/study/${name}`, type: 'console', kernel: { name } }
-      await ada.user.ask('POST', `${adas.session.url}api/sessions`, body)
+      await ada.user.request('POST', `${adas.session.url}api/sessions`, body)
     }
     const marks = ['module', 'profile', 'venv']
     await until(() => marks.every((name) => existsSync(`${ada.home}/ran-${name}`)))
@@ -208,7 +208,7 @@ t.test('a team works in the real IDEs', async (t) => {
       await question.waitFor()
       t.match(readFileSync(`${TEAM}/study/a.ipynb`, 'utf8'), '# of Ben')
 
-      await ben.user.ask('DELETE', `/api/v1/sessions/${bens.session.id}?force=true`)
+      await ben.user.request('DELETE', `/api/v1/sessions/${bens.session.id}?force=true`)
       await ben.user.untilState(bens.session.id, 'Stopped')
       await notebook.page.goto('about:blank')
       await ben.sh(
@@ -270,12 +270,12 @@ t.test('a team works in the real IDEs', async (t) => {
     await rstudio.draft('my private draft')
     await until(async () => (await holders(ada.home, 'my private draft')).length > 0)
     await rstudio.value('mine <- "my private command"')
-    await ada.user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+    await ada.user.request('DELETE', `/api/v1/sessions/${session.id}`)
     await ada.user.untilState(session.id, 'Stopped')
     t.strictSame(await holders(TEAM, 'my private'), [])
 
     await Promise.all([ada.distrust(), ada.ran(), page.goto('about:blank')])
-    await ada.user.ask('POST', `/api/v1/sessions/${session.id}/restart`)
+    await ada.user.request('POST', `/api/v1/sessions/${session.id}/restart`)
     await RStudioPage.open(page, ada.user, await ada.user.untilState(session.id, 'Active'))
     t.equal(await rstudio.value('mine'), 'my private command', 'variables outlast the trust')
     t.strictSame(await ada.ran(), [])
@@ -300,7 +300,7 @@ t.test('a team works in the real IDEs', async (t) => {
     await ada.ran()
     const { page } = adasBrowser
     const { url } = await ada.user.start('vscode')
-    const home = await ada.user.ask<string>('GET', `${url}?folder=${ada.home}`)
+    const home = await ada.user.request<string>('GET', `${url}?folder=${ada.home}`)
     t.match(home.body, 'enableWorkspaceTrust&quot;:false')
     await page.goto(`${atelier.address}${url}?folder=${ada.home}/teams/lab/study`)
     await page.getByText('Restricted Mode').first().waitFor()

@@ -26,8 +26,8 @@ t.test('JupyterLab and the page Files move alike', async (t) => {
   const at = (path: string) => join(ann.home, path)
   const sh = async (account: TestAccount, script: string) =>
     (await runAs(account, ['sh', '-ec', `umask 022; cd ${ann.home}; ${script}`])).exitCode === 0
-  await user.ask('POST', '/api/v1/teams', { name: 'lab' })
-  await user.ask('PUT', `/api/v1/teams/lab/members/${bob.name}`, { role: 'editor' })
+  await user.request('POST', '/api/v1/teams', { name: 'lab' })
+  await user.request('PUT', `/api/v1/teams/lab/members/${bob.name}`, { role: 'editor' })
   mountSmallDisk(t, join(base, 'disk'))
   await sh(ann, `chmod 755 .; ln -s ${base}/teams/lab ${base}/disk .`)
   await until(() => sh(bob, 'test -w lab'))
@@ -36,15 +36,19 @@ t.test('JupyterLab and the page Files move alike', async (t) => {
   /** Each returns the problem, or null. */
   const movers = {
     async jupyter(from: string, path: string) {
-      const { status, body } = await user.ask<{ message: string }>('PATCH', `${contents}/${from}`, {
-        path,
-      })
+      const { status, body } = await user.request<{ message: string }>(
+        'PATCH',
+        `${contents}/${from}`,
+        {
+          path,
+        },
+      )
       return status === 200 ? null : body.message
     },
     async files(from: string, to: string) {
       const ask = { paths: [at(from)], folder: dirname(at(to)) }
-      return (await user.ask<{ items: Moved[] }>('POST', '/api/v1/files/move', ask)).body.items[0]
-        ?.problem
+      return (await user.request<{ items: Moved[] }>('POST', '/api/v1/files/move', ask)).body
+        .items[0]?.problem
     },
   }
   const hasAcls = async (path: string) => (await execa('getfacl', ['-Rsp', at(path)])).stdout !== ''
@@ -95,7 +99,7 @@ t.test('JupyterLab and the page Files move alike', async (t) => {
   await t.test("Jupyter's copy in the home does not have the team's access", async (t) => {
     await sh(ann, 'mkdir -p copies lab/draft/inner; echo 1 | tee lab/single >lab/draft/inner/file')
     for (const from of ['lab/draft', 'lab/single'])
-      t.equal((await user.ask('POST', `${contents}/copies`, { copy_from: from })).status, 201)
+      t.equal((await user.request('POST', `${contents}/copies`, { copy_from: from })).status, 201)
     t.notOk(await hasAcls('copies'))
     t.notOk(await sh(bob, 'test -w copies/single || cat copies/draft*/inner/file'))
   })

@@ -108,7 +108,7 @@ t.test('a team works in RStudio, on a small disk of its own', async (t) => {
 
       const files = await browser.context.newPage()
       await until(async () =>
-        JSON.stringify((await ada.user.ask('GET', '/api/v1/files/disk')).body).includes(
+        JSON.stringify((await ada.user.request('GET', '/api/v1/files/disk')).body).includes(
           'folder lab',
         ),
       )
@@ -155,7 +155,7 @@ t.test('a team works in RStudio, on a small disk of its own', async (t) => {
     t.match(await reader.sh(version), /tiny 1\.0$/)
 
     await ben.sh(`echo '${install}; file.create("~/updated")' >update.R`)
-    await ben.user.ask('POST', '/api/v1/jobs', {
+    await ben.user.request('POST', '/api/v1/jobs', {
       script: `${ben.home}/update.R`,
       workingDirectory: STUDY,
     })

@@ -163,7 +163,7 @@ async function on(server: string, command: string): Promise<string> {
 }
 
 async function nodes(): Promise<readonly NodeJson[]> {
-  const { body } = await ada.ask<{ items?: readonly NodeJson[] }>('GET', '/api/v1/nodes')
+  const { body } = await ada.request<{ items?: readonly NodeJson[] }>('GET', '/api/v1/nodes')
   return body.items ?? []
 }
 

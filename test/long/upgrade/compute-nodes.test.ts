@@ -19,14 +19,14 @@ for (const version of ['0.3.0', LAST_RELEASE.version]) {
       const printed = await (await startKernel(user, url)).run(code)
       t.match(printed, program)
       t.match(printed, '/runtime/ides/jupyter/start-ipykernel.py')
-      await user.ask('DELETE', `/api/v1/sessions/${id}`)
+      await user.request('DELETE', `/api/v1/sessions/${id}`)
     })
 
     for (const ide of ['rstudio', 'vscode'] as const) {
       await t.test(`${ide} serves its page there`, async (t) => {
         const { id, url } = await user.start(ide, 'Active', { cluster: HPC })
         t.ok((await user.fetch(url)).status < 400)
-        await user.ask('DELETE', `/api/v1/sessions/${id}`)
+        await user.request('DELETE', `/api/v1/sessions/${id}`)
       })
     }
   })

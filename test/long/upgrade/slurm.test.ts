@@ -72,7 +72,7 @@ async function upgradeUnderWork(t: Test, program: string): Promise<void> {
   })
 
   await t.test('the session stops, and nothing was submitted again', async (t) => {
-    await there.ask('DELETE', `/api/v1/sessions/${session.id}`)
+    await there.request('DELETE', `/api/v1/sessions/${session.id}`)
     await there.untilState(session.id, 'Stopped')
     const active = ['--noheader', '--states=PENDING,RUNNING', '--format=%j']
     t.equal((await slurm.run('squeue', ...active)).stdout, '')

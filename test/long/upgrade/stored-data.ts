@@ -18,7 +18,7 @@ export interface StoredData {
 /** Creates an ended session, an ended job, a schedule and an API token. */
 export async function storeData(user: ApiUser, scripts: JobScripts): Promise<StoredData> {
   const session = await user.start('jupyterlab', 'Active', { name: 'my thesis' })
-  await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+  await user.request('DELETE', `/api/v1/sessions/${session.id}`)
   await user.untilState(session.id, 'Stopped')
   const script = await scripts.write('report.sh', `printf '%s' '${OUTPUT}'; exit 3`)
   const job = await submit(user, { script, name: 'report', args: ['a b'] })
@@ -34,7 +34,7 @@ export async function storeData(user: ApiUser, scripts: JobScripts): Promise<Sto
     [`/api/v1/jobs/${job.id}`, ['name', 'args', 'state', 'exitCode', 'startedAt', 'endedAt']],
     [`/api/v1/schedules/${schedule.id}`, ['cron', 'timeZone', 'enabled', 'nextAt']],
   ] as const) {
-    const { body } = await user.ask<Record<string, unknown>>('GET', path)
+    const { body } = await user.request<Record<string, unknown>>('GET', path)
     const missing = fields.find((field) => body[field] === undefined)
     if (missing !== undefined) throw new Error(`${path} has no ${missing}: ${JSON.stringify(body)}`)
     answers.set(path, Object.fromEntries(fields.map((field) => [field, body[field]])))
@@ -45,12 +45,12 @@ export async function storeData(user: ApiUser, scripts: JobScripts): Promise<Sto
 /** Checks that the rows are unchanged, and that the token and the schedule still work. */
 export async function checkRows(t: Test, user: ApiUser, stored: StoredData): Promise<void> {
   for (const [path, before] of stored.answers) {
-    t.hasStrict((await user.ask('GET', path)).body, before, `${path} is unchanged`)
+    t.hasStrict((await user.request('GET', path)).body, before, `${path} is unchanged`)
   }
   const headers = { authorization: `Bearer ${stored.token}` }
   const withToken = await fetch(`${user.address}/api/v1/sessions`, { headers })
   t.equal(withToken.status, 200, 'the token works')
-  const run = await user.ask<JobJson>('POST', `/api/v1/schedules/${stored.schedule}/run`)
+  const run = await user.request<JobJson>('POST', `/api/v1/schedules/${stored.schedule}/run`)
   await untilJob(user, run.body.id, { state: 'Finished' })
   t.equal((await jobNow(user, run.body.id)).exitCode, 3, 'the schedule starts its job')
 }
@@ -62,7 +62,7 @@ export async function checkOutput(t: Test, user: ApiUser, { endedJob }: StoredDa
 }
 
 async function create<T>(user: ApiUser, path: string, wanted: object): Promise<T> {
-  const { status, body } = await user.ask<T>('POST', path, wanted)
+  const { status, body } = await user.request<T>('POST', path, wanted)
   if (status !== 201) throw new Error(`POST ${path}: ${status} ${JSON.stringify(body)}`)
   return body
 }

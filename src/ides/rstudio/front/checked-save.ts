@@ -13,7 +13,7 @@ const ADVICE =
   'Keep this page open. Free some space and save again, or use Save As with a folder on another disk.'
 
 /** Declines a save that has only the changes, as R does if they do not fit. The page then sends the whole text. */
-export async function askForWholeText({ params: [, path] }: Call): Promise<Reply | undefined> {
+export async function requestWholeText({ params: [, path] }: Call): Promise<Reply | undefined> {
   // Without a path, RStudio only backs up unsaved text.
   return typeof path === 'string' ? { result: null } : undefined
 }

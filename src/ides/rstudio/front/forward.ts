@@ -11,14 +11,14 @@ import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import { connectToSocket } from '../../../system/full-backlog.ts'
 import type { Call, Reply, Watcher } from './calls.ts'
-import { askForWholeText, checkSave } from './checked-save.ts'
+import { requestWholeText, checkSave } from './checked-save.ts'
 import { adaptEvents } from './events.ts'
 import { withScript } from './page.ts'
 import type { SessionState } from './session-state.ts'
 import { shareUpload } from './shared-upload.ts'
 
 export const WATCHERS = new Map<string, Watcher>([
-  ['/rpc/save_document_diff', askForWholeText],
+  ['/rpc/save_document_diff', requestWholeText],
   ['/rpc/save_document', checkSave],
   ['/rpc/complete_upload', shareUpload],
 ])
@@ -37,7 +37,7 @@ export function sendJson(response: ServerResponse, body: unknown): void {
 }
 
 /** Makes the page send a request again as soon as the session can take it. */
-export function askAgain(response: ServerResponse): void {
+export function respondWithRetry(response: ServerResponse): void {
   response.writeHead(503).end()
 }
 
@@ -77,7 +77,7 @@ export async function forward(
   }
   const body = adapt(await text(answer))
   // R announces its save, and RStudio would then block the page with a progress message that never ends.
-  if (to.stop.aborted) return askAgain(response)
+  if (to.stop.aborted) return respondWithRetry(response)
   const { 'transfer-encoding': __, ...rest } = received
   response.writeHead(status, { ...rest, 'content-length': Buffer.byteLength(body) }).end(body)
 }

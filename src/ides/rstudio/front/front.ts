@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { chmodSync, existsSync, rmSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import type { Backend, BackendDeps } from './backend.ts'
-import { askAgain, sendJson } from './forward.ts'
+import { respondWithRetry, sendJson } from './forward.ts'
 import { ownSession } from './own-session.ts'
 import { answerTrust, pageScript, SCRIPT_PATH, TRUST_PATH } from './page.ts'
 import {
@@ -79,7 +79,7 @@ export async function runFront(context: FrontContext): Promise<number> {
       const headers = { 'content-type': 'text/javascript', 'cache-control': 'no-store' }
       return void response.writeHead(200, headers).end(script)
     }
-    if (stop.aborted) return askAgain(response)
+    if (stop.aborted) return respondWithRetry(response)
     backend.respond(request, response).catch((error: unknown) => {
       log(`RStudio cannot respond to ${request.url?.split('?')[0]}: ${String(error)}`)
       response.destroy()

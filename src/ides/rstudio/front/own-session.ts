@@ -10,7 +10,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { commandExists } from '../../install/system-packages.ts'
 import { type Backend, type BackendDeps, checkSocketPath } from './backend.ts'
 import { environmentOfR } from './choose-r.ts'
-import { forward, pathOf, askAgain, sendJson, tryConnect } from './forward.ts'
+import { forward, pathOf, respondWithRetry, sendJson, tryConnect } from './forward.ts'
 import { frontEnd } from './front-end.ts'
 
 /** The pause between two attempts to reach an rsession that is starting or ending, in ms. */
@@ -110,7 +110,8 @@ export async function ownSession(build: string, deps: BackendDeps): Promise<Back
       if (body !== undefined && /\.qmd"/i.test(body))
         return sendJson(response, { error: NO_QUARTO })
       const socket = await (startsR(request) ? reach(response) : tryConnect(socketPath))
-      if (socket === undefined) return stop.aborted ? askAgain(response) : refuse(request, response)
+      if (socket === undefined)
+        return stop.aborted ? respondWithRetry(response) : refuse(request, response)
       const end = exited
       const headers = { 'x-rstudiouseridentity': username }
       await forward(request, response, { socket, headers, body, state, prefix, stop }).catch(
@@ -121,7 +122,7 @@ export async function ownSession(build: string, deps: BackendDeps): Promise<Back
             !response.headersSent &&
             !ENDS_R.test(pathOf(request)) &&
             (await Promise.race([end, delay(EXIT_MS)])) === RESTART
-          if (isDropped) askAgain(response)
+          if (isDropped) respondWithRetry(response)
           else refuse(request, response)
         },
       )

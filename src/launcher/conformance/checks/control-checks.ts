@@ -73,7 +73,7 @@ export const controlChecks: readonly Check[] = [
     behaviour: 'cancels a job that has not started',
     says: 'Operation 4 cancels a Pending job. For a started job, it returns error 8.',
     async run({ plugin, jobs }) {
-      const { id } = jobs.accepted(await plugin.ask(jobs.submission(LONG), 'a submission'))
+      const { id } = jobs.accepted(await plugin.request(jobs.submission(LONG), 'a submission'))
       const answer = await jobs.tryControl(id, 'cancel')
       if (errorIn(answer)?.errorCode === PLUGIN_ERROR.invalidJobState) {
         throw new NotSupported('Jobs do not stay Pending long enough for this check.')
@@ -160,7 +160,7 @@ export const controlChecks: readonly Check[] = [
     says: 'An operation other than 0 to 4 is error 2 or 1.',
     async run({ jobs }) {
       const { id } = await jobs.running(LONG)
-      const answer = await jobs.ask(REQUEST.control, id, { operation: 99 })
+      const answer = await jobs.request(REQUEST.control, id, { operation: 99 })
       const codes = [PLUGIN_ERROR.invalidRequest, PLUGIN_ERROR.notSupported]
       expectError(answer, codes, 'operation 99')
       await jobs.reaches(id, 'Running')

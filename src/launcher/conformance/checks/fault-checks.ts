@@ -41,7 +41,7 @@ export const faultChecks: readonly Check[] = [
       const tags = [`${bench.mark}-fields-unknown`]
       const more = { tags, fieldOfTomorrow: { of: ['things'] } }
       const { id } = await jobs.submit('exit 0', more)
-      const answer = await jobs.ask(REQUEST.get, '*', more)
+      const answer = await jobs.request(REQUEST.get, '*', more)
       const { jobs: reported } = answerOf(answer, jobsAnswer, 'a list of jobs')
       expect(
         reported.some((job) => job.id === id),
@@ -117,7 +117,7 @@ export const faultChecks: readonly Check[] = [
     says: 'A message may have up to 5 MiB.',
     async run({ plugin, jobs }) {
       const metadata = { text: 'x'.repeat(4 * MEBIBYTE) }
-      const answer = await plugin.ask(
+      const answer = await plugin.request(
         jobs.submission('exit 0', { metadata, tags: [] }),
         'a submission of 4 MiB',
       )
@@ -167,7 +167,7 @@ export const faultChecks: readonly Check[] = [
 async function expectAlive(plugin: Conversation): Promise<void> {
   const user = { username: '*', requestUsername: '*' }
   const question = { messageType: REQUEST.get, ...user, jobId: '*', encodedJobId: '*' }
-  answerOf(await plugin.ask(question, 'a later request'), jobsAnswer, 'a list of jobs')
+  answerOf(await plugin.request(question, 'a later request'), jobsAnswer, 'a list of jobs')
 }
 
 /** Throws CheckFailure unless the plugin exits or responds to a later request after it gets these bytes. */

@@ -15,7 +15,11 @@ export const listChecks: readonly Check[] = [
     async run({ jobs }) {
       const { id } = await jobs.submit('exit 0', { name: 'by id' })
       await jobs.submit('exit 0')
-      const { jobs: reported } = answerOf(await jobs.ask(REQUEST.get, id), jobsAnswer, 'one job')
+      const { jobs: reported } = answerOf(
+        await jobs.request(REQUEST.get, id),
+        jobsAnswer,
+        'one job',
+      )
       expect(
         reported.length === 1 && reported[0]?.id === id,
         `For one id, the plugin returned ${reported.length} jobs.`,
@@ -31,7 +35,7 @@ export const listChecks: readonly Check[] = [
     behaviour: 'reports an unknown job as missing',
     says: 'An unknown job is error 3.',
     async run({ jobs }) {
-      const answer = await jobs.ask(REQUEST.get, 'no-such-job')
+      const answer = await jobs.request(REQUEST.get, 'no-such-job')
       expectError(answer, [PLUGIN_ERROR.jobNotFound], 'a request for an unknown job')
     },
   },
@@ -42,7 +46,7 @@ export const listChecks: readonly Check[] = [
     async run({ jobs }) {
       const { id } = await jobs.submit('exit 0')
       const other = { username: 'atelier-check-other', requestUsername: 'atelier-check-other' }
-      const answer = await jobs.ask(REQUEST.get, id, other)
+      const answer = await jobs.request(REQUEST.get, id, other)
       expectError(answer, [PLUGIN_ERROR.jobNotFound], 'a request for a job of another user')
       expect(!(await list(jobs, other)).includes(id), 'The list of another user contains the job.')
       const all = await list(jobs, { username: '*', requestUsername: '*' })
@@ -110,8 +114,8 @@ export const listChecks: readonly Check[] = [
       const { id } = await jobs.submit('exit 0', { tags })
       const filter = { tags, fields: ['name', 'user'] }
       const answers = [
-        await jobs.ask(REQUEST.get, '*', filter),
-        await jobs.ask(REQUEST.get, id, filter),
+        await jobs.request(REQUEST.get, '*', filter),
+        await jobs.request(REQUEST.get, id, filter),
       ]
       for (const answer of answers) {
         const { jobs: reported } = answerOf(answer, someFieldsAnswer, 'jobs with selected fields')
@@ -127,7 +131,11 @@ export const listChecks: readonly Check[] = [
 ]
 
 async function list(jobs: CheckDeps['jobs'], filter: object): Promise<string[]> {
-  const answer = answerOf(await jobs.ask(REQUEST.get, '*', filter), jobsAnswer, 'a list of jobs')
+  const answer = answerOf(
+    await jobs.request(REQUEST.get, '*', filter),
+    jobsAnswer,
+    'a list of jobs',
+  )
   return answer.jobs.map(({ id }) => id)
 }
 

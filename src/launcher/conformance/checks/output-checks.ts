@@ -167,7 +167,7 @@ export const outputChecks: readonly Check[] = [
     behaviour: 'refuses the output of an unknown job',
     says: 'The output of an unknown job is error 3, or 7 if the plugin keeps no output.',
     async run({ jobs }) {
-      const answer = await jobs.ask(REQUEST.output, 'no-such-job', {
+      const answer = await jobs.request(REQUEST.output, 'no-such-job', {
         cancel: false,
         outputType: 2,
       })

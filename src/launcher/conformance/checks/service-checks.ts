@@ -24,7 +24,7 @@ export const serviceChecks: readonly Check[] = [
     says: 'Response 7 has `host` and `ipAddresses`.',
     async run({ jobs }) {
       const { id } = await jobs.running()
-      answerOf(await jobs.ask(REQUEST.network, id), networkAnswer, 'the addresses of a job')
+      answerOf(await jobs.request(REQUEST.network, id), networkAnswer, 'the addresses of a job')
     },
   },
   {
@@ -32,7 +32,7 @@ export const serviceChecks: readonly Check[] = [
     behaviour: 'refuses the addresses of an unknown job',
     says: 'An unknown job is error 3.',
     async run({ jobs }) {
-      const answer = await jobs.ask(REQUEST.network, 'no-such-job')
+      const answer = await jobs.request(REQUEST.network, 'no-such-job')
       const what = 'a request for the addresses of an unknown job'
       expectError(answer, [PLUGIN_ERROR.jobNotFound], what)
     },
@@ -47,7 +47,7 @@ export const serviceChecks: readonly Check[] = [
       const user = { username: '*', requestUsername: '*' }
       for (const some of [nodes, []]) {
         const question = { messageType: REQUEST.loadBalancerNodes, ...user, nodes: some }
-        const answer = await plugin.ask(question, 'the nodes of a load-balanced Launcher')
+        const answer = await plugin.request(question, 'the nodes of a load-balanced Launcher')
         answerOf(answer, nodesAnswer, 'a response to the nodes')
       }
     },
@@ -59,7 +59,7 @@ export const serviceChecks: readonly Check[] = [
     async run({ plugin }) {
       const user = { username: '*', requestUsername: '*' }
       const question = { messageType: REQUEST.configReload, ...user }
-      const answer = await plugin.ask(question, 'a configuration reload')
+      const answer = await plugin.request(question, 'a configuration reload')
       const reload = answerOf(answer, reloadAnswer, 'a response to a configuration reload')
       const { errorType, errorMessage } = reload
       if (errorType > RELOAD_ERROR.save)

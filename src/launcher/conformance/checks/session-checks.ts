@@ -53,7 +53,7 @@ async function runSession(deps: CheckDeps): Promise<void> {
     ],
     tags: [bench.mark, tag, AGENT_TAG],
   })
-  const answer = await jobs.ask(REQUEST.get, '*', { tags: [tag] })
+  const answer = await jobs.request(REQUEST.get, '*', { tags: [tag] })
   const listed = answerOf(answer, jobsAnswer, 'a list of jobs').jobs.find((job) => job.id === id)
   expect(
     listed?.tags?.includes(tag) === true,
@@ -73,7 +73,7 @@ async function untilAgentAnswers(deps: CheckDeps, id: string, key: Buffer): Prom
     if (isFinalStatus(status)) throw new CheckFailure(await whyEnded(deps, id))
     if (status === 'Running') {
       if (hosts.length === 0) deadline = performance.now() + bench.timeout
-      const answer = await jobs.ask(REQUEST.network, id)
+      const answer = await jobs.request(REQUEST.network, id)
       const { host, ipAddresses } = answerOf(answer, networkAnswer, 'the addresses of a job')
       hosts = ipAddresses.length > 0 ? ipAddresses : [host]
       if (typeof (await findAgent(hosts, key, FIND_MS)) === 'object') return

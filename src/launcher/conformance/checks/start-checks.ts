@@ -20,7 +20,7 @@ export const startChecks: readonly Check[] = [
     async run({ bench }) {
       const plugin = bench.started(bench.newPlace())
       const question = { messageType: REQUEST.bootstrap, version: API_VERSION }
-      const answer = await plugin.ask(question, 'the bootstrap request')
+      const answer = await plugin.request(question, 'the bootstrap request')
       const { major } = answerOf(answer, version, 'a bootstrap response').version
       expect(
         major === API_VERSION.major,
@@ -37,7 +37,7 @@ export const startChecks: readonly Check[] = [
       const plugin = bench.started(bench.newPlace())
       const other = { major: API_VERSION.major + 96, minor: 0, patch: 0 }
       const question = { messageType: REQUEST.bootstrap, version: other }
-      const answer = await plugin.ask(question, 'a bootstrap request with version 99')
+      const answer = await plugin.request(question, 'a bootstrap request with version 99')
       const codes = [PLUGIN_ERROR.unsupportedVersion]
       expectError(answer, codes, 'a bootstrap request with version 99')
       await plugin.kill()
@@ -71,7 +71,7 @@ export const startChecks: readonly Check[] = [
     async run({ bench, plugin }) {
       const user = { username: bench.user, requestUsername: bench.user }
       const question = { messageType: REQUEST.clusterInfo, ...user }
-      const answer = await plugin.ask(question, 'a request for the cluster info')
+      const answer = await plugin.request(question, 'a request for the cluster info')
       const info = answerOf(answer, clusterInfoAnswer, 'the cluster info')
       const { queues = [], defaultQueue = '', images = [], defaultImage = '' } = info
       expect(

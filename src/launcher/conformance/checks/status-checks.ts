@@ -115,7 +115,7 @@ export const statusChecks: readonly Check[] = [
     behaviour: 'refuses the status of an unknown job',
     says: 'The status of an unknown job is error 3.',
     async run({ jobs }) {
-      const answer = await jobs.ask(REQUEST.status, 'no-such-job', { cancel: false })
+      const answer = await jobs.request(REQUEST.status, 'no-such-job', { cancel: false })
       const what = 'a request for the status of an unknown job'
       expectError(answer, [PLUGIN_ERROR.jobNotFound], what)
     },

@@ -42,7 +42,7 @@ export const submitChecks: readonly Check[] = [
     async run({ plugin, jobs }) {
       const everybody = { username: '*', requestUsername: '*' }
       const question = { ...jobs.submission('exit 0', { user: '' }), ...everybody }
-      const answer = await plugin.ask(question, 'a submission without a user')
+      const answer = await plugin.request(question, 'a submission without a user')
       if (errorIn(answer) === undefined) jobs.accepted(answer)
       expectError(answer, [PLUGIN_ERROR.invalidRequest], 'a submission without a user')
     },
@@ -133,7 +133,7 @@ export const submitChecks: readonly Check[] = [
     says: 'The plugin refuses the submission, or the job becomes Failed, or Finished with an exit code other than 0.',
     async run({ plugin, jobs }) {
       const question = jobs.submission('', { exe: '/nonexistent/program', args: [] })
-      const answer = await plugin.ask(question, 'the submission of a missing program')
+      const answer = await plugin.request(question, 'the submission of a missing program')
       if (errorIn(answer) !== undefined) return
       const { status, exitCode } = await jobs.final(jobs.accepted(answer).id)
       const isReported = status === 'Failed' || (status === 'Finished' && exitCode !== 0)

@@ -40,7 +40,7 @@ export const usageChecks: readonly Check[] = [
     says: 'The resource usage of a job that is not Running is error 6.',
     async run({ jobs }) {
       const { id } = await jobs.ended('exit 0')
-      const answer = await jobs.ask(REQUEST.usage, id, { cancel: false })
+      const answer = await jobs.request(REQUEST.usage, id, { cancel: false })
       const what = 'a request for the resource usage of an ended job'
       expectError(answer, [PLUGIN_ERROR.jobNotRunning, PLUGIN_ERROR.notSupported], what)
     },

@@ -27,7 +27,7 @@ export class Commands {
   }
 
   /** Returns the output of a question, with times in UTC. Throws if Grid Engine does not answer it. */
-  async ask(words: readonly string[]): Promise<string> {
+  async query(words: readonly string[]): Promise<string> {
     const result = await this.#start(words, { environment: { TZ: 'UTC' } })
     if (result.exitCode === 0) return result.stdout
     throw new Error(`${words[0]} failed: ${reasonOf(result)}`)

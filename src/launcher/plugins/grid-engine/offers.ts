@@ -10,7 +10,7 @@ const MIB_PER_UNIT: Readonly<Record<string, number>> = { M: 1, G: 1024, T: 1024 
 type TimeLimits = ReadonlyMap<string, number | undefined>
 
 interface OffersDeps {
-  readonly commands: Pick<Commands, 'ask'>
+  readonly commands: Pick<Commands, 'query'>
   readonly settings: PluginContext['settings']
 }
 
@@ -27,7 +27,7 @@ export class Offers {
   async timeLimits(): Promise<TimeLimits> {
     const at = performance.now()
     if (this.#known !== undefined && at - this.#known.at < KEEP_MS) return this.#known.limits
-    const limits = parseTimeLimits(await this.#deps.commands.ask(['qconf', '-sq', '*']))
+    const limits = parseTimeLimits(await this.#deps.commands.query(['qconf', '-sq', '*']))
     this.#known = { at, limits }
     return limits
   }
@@ -35,7 +35,10 @@ export class Offers {
   /** Describes the cluster for the dialogs of Atelier. Throws if Grid Engine does not answer. */
   async describe(): Promise<ClusterDescription> {
     const { commands, settings } = this.#deps
-    const [limits, hosts] = await Promise.all([this.timeLimits(), commands.ask(['qhost', '-xml'])])
+    const [limits, hosts] = await Promise.all([
+      this.timeLimits(),
+      commands.query(['qhost', '-xml']),
+    ])
     const maxMemoryMib = largestMemory(hosts)
     const maxGpus = Number(settings.get('max-gpus')) || 0
     const gpus = maxGpus > 0 ? [{ type: '', max: maxGpus }] : []

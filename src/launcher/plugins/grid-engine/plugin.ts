@@ -28,7 +28,7 @@ export function gridEngine(context: PluginContext): BatchSystem {
 
   /** Removes a job in the error state. It may have been listed as running, and such a job cannot wait again. */
   async function giveUp({ id, account }: BatchJob): Promise<ListedJob> {
-    const reason = errorReason(await commands.ask(['qstat', '-j', id]).catch(() => ''))
+    const reason = errorReason(await commands.query(['qstat', '-j', id]).catch(() => ''))
     await commands.change(['qdel', id], account).catch(() => undefined)
     const message = `Grid Engine could not start the job${reason ? `: ${reason}` : '.'}`
     return { id, owner: account.name, status: 'Failed', message }
@@ -54,7 +54,7 @@ export function gridEngine(context: PluginContext): BatchSystem {
     async list(jobs) {
       const users = [...new Set(jobs.map(({ account }) => account.name))].join(',')
       const ids = new Map(jobs.map((job) => [job.id, job]))
-      const xml = await commands.ask(['qstat', '-xml', '-r', '-s', 'a', '-u', users])
+      const xml = await commands.query(['qstat', '-xml', '-r', '-s', 'a', '-u', users])
       const queued = parseQueue(xml).filter(({ id }) => ids.has(id))
       const limits = await offers.timeLimits().catch(() => undefined)
       for (const id of deadlines.keys()) if (!ids.has(id)) deadlines.delete(id)

@@ -81,13 +81,13 @@ export class KubernetesApi {
   }
 
   async get<S extends z.ZodType>(path: string, schema: S, more: ApiRequest = {}) {
-    return schema.parse(await this.#ask('GET', path, more))
+    return schema.parse(await this.#request('GET', path, more))
   }
 
   async create<S extends z.ZodType>(path: string, body: object, schema: S, query: Query = {}) {
     for (let attempt = 1; ; attempt++) {
       try {
-        return schema.parse(await this.#ask('POST', path, { body, query }))
+        return schema.parse(await this.#request('POST', path, { body, query }))
       } catch (error) {
         // Objects that are created at the same time compete for the counters of a quota.
         if (!(error instanceof ApiRefusal && error.reason === 'Conflict')) throw error
@@ -98,13 +98,13 @@ export class KubernetesApi {
 
   /** Changes an object by a merge patch. */
   async patch<S extends z.ZodType>(path: string, body: object, schema: S) {
-    return schema.parse(await this.#ask('PATCH', path, { body }))
+    return schema.parse(await this.#request('PATCH', path, { body }))
   }
 
   /** Deletes an object. Returns false if it does not exist. */
   async delete(path: string, body: object = {}): Promise<boolean> {
     try {
-      await this.#ask('DELETE', path, { body })
+      await this.#request('DELETE', path, { body })
       return true
     } catch (error) {
       if (error instanceof ApiRefusal && error.status === 404) return false
@@ -156,7 +156,7 @@ export class KubernetesApi {
     await this.#connection?.dispatcher.destroy()
   }
 
-  async #ask(method: Dispatcher.HttpMethod, path: string, more: ApiRequest): Promise<unknown> {
+  async #request(method: Dispatcher.HttpMethod, path: string, more: ApiRequest): Promise<unknown> {
     const { body } = await this.#send(method, path, more, this.#answerWithin)
     try {
       return await body.json()

@@ -34,7 +34,7 @@ export const accounts: Check = {
 
 async function differenceOf(asked: DoctorPeers, name: string): Promise<string | undefined> {
   const own = (await findAccount(name))?.uid
-  const reported = await asked.askAll(`/accounts/${encodeURIComponent(name)}`, (answer) =>
+  const reported = await asked.requestAll(`/accounts/${encodeURIComponent(name)}`, (answer) =>
     accountBody.parse(answer),
   )
   const other = reported.find(({ answer }) => answer !== undefined && answer.account?.uid !== own)

@@ -18,7 +18,7 @@ export const address: Check = {
     const reported =
       asked.others.length === asked.unreached.length
         ? []
-        : await asked.askAll(`/addresses/${encodeURIComponent(host)}`, (answer) =>
+        : await asked.requestAll(`/addresses/${encodeURIComponent(host)}`, (answer) =>
             addressesBody.parse(answer),
           )
     const { peer, server, node } = config

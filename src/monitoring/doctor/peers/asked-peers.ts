@@ -88,16 +88,19 @@ export class DoctorPeers {
   }
 
   /** Returns the JSON that a node answers below `/peer/v1`. Throws if the request fails. */
-  async ask(peer: NodeRow, path: string): Promise<unknown> {
+  async request(peer: NodeRow, path: string): Promise<unknown> {
     return this.#client.get(peer, `/peer/v1${path}`, AbortSignal.timeout(LIMIT_MS))
   }
 
   /** Asks each of the reached nodes. The checks "nodes" and "peers-http" report the others. */
-  async askAll<T>(path: string, parse: (answer: unknown) => T): Promise<readonly PeerAnswer<T>[]> {
+  async requestAll<T>(
+    path: string,
+    parse: (answer: unknown) => T,
+  ): Promise<readonly PeerAnswer<T>[]> {
     return Promise.all(
       this.reached().map(async (peer) => ({
         peer,
-        answer: await this.ask(peer, path).then(parse, () => undefined),
+        answer: await this.request(peer, path).then(parse, () => undefined),
       })),
     )
   }

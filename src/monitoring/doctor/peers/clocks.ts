@@ -12,7 +12,7 @@ export const clocks: Check = {
   dependsOn: ['clock'],
   async run({ peers }) {
     const asked = await peers()
-    const reported = await asked.askAll('/facts', (answer) => ({
+    const reported = await asked.requestAll('/facts', (answer) => ({
       // Compared at the time of arrival; the network delay is only a few ms.
       ahead: factsBody.parse(answer).now - Date.now(),
     }))

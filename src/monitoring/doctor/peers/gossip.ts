@@ -50,7 +50,7 @@ async function waysOf(asked: DoctorPeers, own: string, since: number): Promise<r
   const heard = await Promise.all(
     all.map(async (node) => ({
       to: node.name,
-      by: await asked.ask(node, '/heard').then(
+      by: await asked.request(node, '/heard').then(
         (answer) => heardBody.parse(answer),
         () => undefined,
       ),

@@ -27,7 +27,7 @@ export const http: Check = {
     if (own === undefined)
       return ok(`This node reaches ${names}. The other direction needs a running node.`)
     const path = `/reach/${encodeURIComponent(own.name)}/${encodeURIComponent(own.url)}`
-    const reported = await asked.askAll(path, (answer) => reachBody.parse(answer))
+    const reported = await asked.requestAll(path, (answer) => reachBody.parse(answer))
     const deaf = reported.find(({ answer }) => answer?.reached === false)
     if (deaf?.answer === undefined) return ok(`This node and ${names} reach each other.`)
     return failed(

@@ -13,7 +13,7 @@ export const sameConfig: Check = {
   dependsOn: ['cluster-key'],
   async run({ peers, config, clusterKey, version }) {
     const asked = await peers()
-    const reported = await asked.askAll('/facts', (answer) => factsBody.parse(answer))
+    const reported = await asked.requestAll('/facts', (answer) => factsBody.parse(answer))
     const own = fingerprints(config, (await clusterKey()).derive('configuration fingerprints'))
     for (const { peer, answer } of reported) {
       if (answer === undefined) continue

@@ -26,7 +26,7 @@ export const sharedHome: Check = {
     await runScript(account, MAKE, args, context.account)
     try {
       const path = `/homes/${encodeURIComponent(account.name)}/${args[1]}`
-      const reported = await asked.askAll(path, (answer) => homeBody.parse(answer).seen)
+      const reported = await asked.requestAll(path, (answer) => homeBody.parse(answer).seen)
       const renamed = await runScript(account, LOOK, args, context.account)
       return judgedViews(account.home, reported, renamed.split(/\s+/), asked.covered)
     } finally {

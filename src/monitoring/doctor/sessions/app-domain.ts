@@ -31,7 +31,7 @@ export const appDomain: Check = {
       return skipped('Browsers on this machine use names below localhost.')
     }
     const answer = await new Browser({ address })
-      .ask('GET', '/health')
+      .send('GET', '/health')
       .catch((error: Error) => error)
     return judgedAnswer(answer, { address, domain })
   },

@@ -29,7 +29,7 @@ export class Browser {
   }
 
   /** Sends a request, with an object as JSON body. Does not follow redirects. */
-  async ask(method: string, path: string, body?: object): Promise<Answer> {
+  async send(method: string, path: string, body?: object): Promise<Answer> {
     const request = this.#request(method, path, {
       ...(body && { 'content-type': 'application/json' }),
     })

@@ -16,7 +16,7 @@ export async function socketPath(
   if (ide === 'vscode') {
     return `${sessionUrl}?reconnectionToken=${randomUUID()}&reconnection=false&skipWebSocketFrames=false`
   }
-  const { status, body } = await browser.ask('POST', `${sessionUrl}api/kernels`, {})
+  const { status, body } = await browser.send('POST', `${sessionUrl}api/kernels`, {})
   if (status !== 201)
     throw new Error(`Jupyter cannot start a kernel: it responded with status ${status}`)
   const { id } = z.object({ id: z.string() }).parse(JSON.parse(body))

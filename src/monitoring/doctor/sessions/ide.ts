@@ -72,7 +72,7 @@ async function open(context: DoctorContext, ide: BuiltInIde, title: string, sess
   const { url, node, startedMs } = session
   const browser = (await context.browser()).at(context.publicUrl ?? context.address)
   const says = `${title} was ready on ${node} in ${(startedMs / 1000).toFixed(1)} s`
-  const page = await browser.ask('GET', url)
+  const page = await browser.send('GET', url)
   if (page.status >= 400) {
     return failed(
       `${says}, but ${browser.address} responded with status ${page.status} to its page.`,
@@ -118,12 +118,12 @@ const reasonsByChange = z.record(z.string(), z.string())
 /** Returns a sentence about the changes (atelier_jupyter/server.py) that a session's Jupyter runs without, if there are any. */
 export async function leftOutChanges(
   ide: BuiltInIde,
-  browser: Pick<Browser, 'ask'>,
+  browser: Pick<Browser, 'send'>,
   { url, keepsOutput }: { readonly url: string; readonly keepsOutput: boolean },
 ): Promise<string | undefined> {
   const page = PAGES[ide]
   if (page === undefined) return undefined
-  const get = (path: string) => browser.ask('GET', url + path)
+  const get = (path: string) => browser.send('GET', url + path)
   // Notebook 6 has other pages, and gets no changes.
   if (!(await get(page)).body.includes('id="jupyter-config-data"')) return undefined
   await Promise.all(REQUESTS.map(get))

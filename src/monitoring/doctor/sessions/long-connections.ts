@@ -46,7 +46,7 @@ export const longConnections: Check = {
 }
 
 async function installedJupyter(browser: Browser) {
-  const { items } = idesBody.parse(JSON.parse((await browser.ask('GET', '/api/v1/ides')).body))
+  const { items } = idesBody.parse(JSON.parse((await browser.send('GET', '/api/v1/ides')).body))
   const isThere = (wanted: string) =>
     items.some(({ name, state }) => name === wanted && state === 'installed')
   return (['jupyterlab', 'jupyter-notebook'] as const).find(isThere)

@@ -96,7 +96,7 @@ async function choicesOf(context: DoctorContext): Promise<object> {
 
 async function startHere(context: DoctorContext, wanted: object): Promise<Answer> {
   const browser = await context.browser()
-  const start = (body: object) => browser.ask('POST', '/api/v1/sessions', body)
+  const start = (body: object) => browser.send('POST', '/api/v1/sessions', body)
   if (context.node === undefined) return start(wanted)
   const answer = await start({ ...wanted, node: context.node })
   return answer.body.includes('"ADMINISTRATORS_ONLY"') ? start(wanted) : answer
@@ -105,10 +105,10 @@ async function startHere(context: DoctorContext, wanted: object): Promise<Answer
 async function remove(context: DoctorContext, id: string): Promise<void> {
   const browser = await context.browser()
   const path = `/api/v1/sessions/${id}`
-  await browser.ask('DELETE', `${path}?force=true`)
+  await browser.send('DELETE', `${path}?force=true`)
   await untilState(context, id, (state) => ENDED.includes(state), STOP_MS)
   // A second DELETE removes the ended session from the list.
-  await browser.ask('DELETE', path)
+  await browser.send('DELETE', path)
 }
 
 async function untilState(
@@ -119,7 +119,7 @@ async function untilState(
 ) {
   const browser = await context.browser()
   for (const begin = performance.now(); performance.now() - begin < limit; await delay(POLL_MS)) {
-    const { status, body } = await browser.ask('GET', `/api/v1/sessions/${id}`)
+    const { status, body } = await browser.send('GET', `/api/v1/sessions/${id}`)
     if (status === 404) return undefined
     const session = status === 200 ? sessionBody.parse(JSON.parse(body)) : undefined
     if (session !== undefined && isWanted(session.state)) return session

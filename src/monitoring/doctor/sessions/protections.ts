@@ -18,11 +18,11 @@ const CHECKS: Readonly<Record<BuiltInIde, (read: Reader) => Promise<Protections>
 /** Returns a sentence about the protections that the session at `url` lacks, if there are any. */
 export async function missingProtections(
   ide: BuiltInIde,
-  browser: Pick<Browser, 'ask'>,
+  browser: Pick<Browser, 'send'>,
   url: string,
 ): Promise<string | undefined> {
   const read: Reader = async (path) => {
-    const { status, body } = await browser.ask('GET', url + path.slice(1))
+    const { status, body } = await browser.send('GET', url + path.slice(1))
     return status === 200 ? body : undefined
   }
   return describeMissing(await CHECKS[ide](read))

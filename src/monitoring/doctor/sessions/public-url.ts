@@ -26,7 +26,7 @@ export const publicUrl: Check = {
     }
     if ((await context.life()) !== 'runs') return skipped('No node is running here.')
     const browser = new Browser({ address: url })
-    const health = await browser.ask('GET', '/health').catch((error: unknown) => error)
+    const health = await browser.send('GET', '/health').catch((error: unknown) => error)
     if (health instanceof Error) {
       const code = systemCode(health) ?? ''
       const mend = MENDS.find(([codes]) => codes.test(code))?.[1]
@@ -37,7 +37,7 @@ export const publicUrl: Check = {
       )
       return { ...finding, dependsOn: CERTIFICATE.test(code) ? ['certificate-public'] : [] }
     }
-    const { status, body } = health as Awaited<ReturnType<Browser['ask']>>
+    const { status, body } = health as Awaited<ReturnType<Browser['send']>>
     if (status === 200 && body.includes('"ok"')) return signsIn(context, browser)
     return failed(
       `${url} does not lead to Atelier: it responded with status ${status}.`,
@@ -51,7 +51,7 @@ async function signsIn(context: DoctorContext, browser: Browser): Promise<Findin
   const ways = `${browser.address} leads to Atelier`
   if (named === undefined) return ok(`${ways}.`)
   const { token } = await newSignInToken(config, log, TOKEN_MS, { named })
-  const { status, headers } = await browser.ask('POST', '/api/v1/sign-in', { token })
+  const { status, headers } = await browser.send('POST', '/api/v1/sign-in', { token })
   if (status === 403) {
     return failed(
       `${ways}, but users cannot sign in, because the load balancer changes the Host header.`,

@@ -20,7 +20,7 @@ export async function signedIn(context: DoctorContext): Promise<Browser> {
 
 /** Signs a browser in with the token of a one-time link, and follows redirects to another address. Throws if that fails. */
 async function signInWith(browser: Browser, token: string): Promise<Browser> {
-  const { status, headers, body } = await browser.ask('POST', '/api/v1/sign-in', { token })
+  const { status, headers, body } = await browser.send('POST', '/api/v1/sign-in', { token })
   // In single-node mode, the other nodes redirect browsers to the node that serves them.
   if (status === 307 && headers.location !== undefined) {
     const there = browser.at(headers.location)

@@ -31,7 +31,9 @@ export const signIn: Check = {
 }
 
 async function looksAt({ pam }: DoctorContext, service: string, name: string): Promise<Finding> {
-  const { code, words } = accountState.parse(JSON.parse(await ask([...pam.account, service, name])))
+  const { code, words } = accountState.parse(
+    JSON.parse(await request([...pam.account, service, name])),
+  )
   if (code === PAM.success)
     return ok(`PAM accepts ${name}. The password and further factors were not checked.`)
   const mend =
@@ -75,7 +77,7 @@ async function signsIn(
 }
 
 // Runs in a separate program, because a PAM module may hang or crash.
-async function ask([program = '', ...args]: readonly string[]): Promise<string> {
+async function request([program = '', ...args]: readonly string[]): Promise<string> {
   const { stdout } = await execa(program, args, {
     stdin: 'ignore',
     env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' },

@@ -18,7 +18,11 @@ export const moveInJupyter: Action = {
     if (!placesOf(lab, person).every((place) => existsSync(join(person.home, shown(place))))) return
     await moveFolder(turn, async (from, to) => {
       const request = { body: { path: shown(to) }, patience: PATIENCE_MS }
-      const answer = await person.client.ask('PATCH', `${url}api/contents/${shown(from)}`, request)
+      const answer = await person.client.request(
+        'PATCH',
+        `${url}api/contents/${shown(from)}`,
+        request,
+      )
       if (answer.status !== 200) throw new Error(`${from} to ${to}: ${errorOf(answer)}`)
     })
   },

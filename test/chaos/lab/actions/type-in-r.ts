@@ -17,7 +17,7 @@ export const typeInR: Action = {
         cookie: `rs-csrf-token=lab; ${client.cookieFor('/')}`,
       }
       const request = { headers, body: { method, params, clientId }, patience: PATIENCE_MS }
-      const answer = await client.ask<{ result?: { clientId: string }; error?: object }>(
+      const answer = await client.request<{ result?: { clientId: string }; error?: object }>(
         'POST',
         `${session.url}rpc/${method}`,
         request,

@@ -17,7 +17,9 @@ export async function databaseAway(t: Test, lastsMs: number): Promise<void> {
     await cluster.database.stop()
     const back = delay(lastsMs)
     for (const { address, name } of cluster.nodes) {
-      const refused = await user.at(address).ask('POST', '/api/v1/sessions', { ide: 'jupyterlab' })
+      const refused = await user
+        .at(address)
+        .request('POST', '/api/v1/sessions', { ide: 'jupyterlab' })
       t.match(
         refused,
         { status: 503, body: { error: { code: 'DATABASE_UNAVAILABLE' } } },
@@ -66,7 +68,7 @@ async function throughout(
   )
   const started = await until(async () => {
     const wanted = { ide: 'jupyterlab' }
-    const { status, body } = await user.ask<SessionAnswer>('POST', '/api/v1/sessions', wanted)
+    const { status, body } = await user.request<SessionAnswer>('POST', '/api/v1/sessions', wanted)
     return status === 201 && body
   })
   await user.untilState(started.id, 'Active')
@@ -114,7 +116,7 @@ async function throughout(
       end,
     )
   }
-  await user.ask('DELETE', `/api/v1/sessions/${started.id}?force=true`)
+  await user.request('DELETE', `/api/v1/sessions/${started.id}?force=true`)
 }
 
 /** True if every node has renewed its lease since then, and is not lost. */

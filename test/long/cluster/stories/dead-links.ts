@@ -136,7 +136,7 @@ async function apart(user: ApiUser): Promise<string> {
   interface Nodes {
     readonly items: readonly { readonly name: string; readonly unreachable: readonly string[] }[]
   }
-  const { body } = await user.ask<Nodes>('GET', '/api/v1/nodes')
+  const { body } = await user.request<Nodes>('GET', '/api/v1/nodes')
   return body.items
     .filter(({ unreachable }) => unreachable.length > 0)
     .map(({ name, unreachable }) => `${name}: ${unreachable.join()}`)

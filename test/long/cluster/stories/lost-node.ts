@@ -198,7 +198,7 @@ function startOn(user: ApiUser, { name }: TestNode): Promise<SessionAnswer> {
 
 /** Restarts a session of a lost node on another node. */
 async function startAgain(t: Test, user: ApiUser, { id }: SessionAnswer): Promise<SessionAnswer> {
-  const { status } = await user.ask('POST', `/api/v1/sessions/${id}/restart`)
+  const { status } = await user.request('POST', `/api/v1/sessions/${id}/restart`)
   t.equal(status, 202)
   return user.untilState(id, 'Active')
 }
@@ -206,7 +206,7 @@ async function startAgain(t: Test, user: ApiUser, { id }: SessionAnswer): Promis
 /** Restarts a session of a lost node with `atelier session restart`. */
 async function startAgainByCommand(user: ApiUser, { id }: SessionAnswer): Promise<SessionAnswer> {
   const wanted = { name: 'command line', scopes: ['read', 'sessions'], expiresInDays: 1 }
-  const { body } = await user.ask<{ token: string }>('POST', '/api/v1/tokens', wanted)
+  const { body } = await user.request<{ token: string }>('POST', '/api/v1/tokens', wanted)
   const environment = { ATELIER_ADDRESS: user.address, ATELIER_TOKEN: body.token }
   const cli = new TestCli({ directory: '/nonexistent', environment })
   return cli.json<SessionAnswer>('session', 'restart', id, '--wait')
@@ -214,7 +214,7 @@ async function startAgainByCommand(user: ApiUser, { id }: SessionAnswer): Promis
 
 async function remove(user: ApiUser, { id }: SessionAnswer): Promise<void> {
   await until(async () => {
-    const { status } = await user.ask('DELETE', `/api/v1/sessions/${id}?force=true`)
+    const { status } = await user.request('DELETE', `/api/v1/sessions/${id}?force=true`)
     return status === 404
   })
 }

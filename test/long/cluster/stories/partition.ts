@@ -83,7 +83,7 @@ async function tellsOf(
 ): Promise<void> {
   const there = user.at(through.address)
   const refused = await until(async () => {
-    const answer = await there.ask<ErrorAnswer>('GET', `${session.url}api/told`)
+    const answer = await there.request<ErrorAnswer>('GET', `${session.url}api/told`)
     return answer.status !== 200 && answer
   })
   t.match(refused, { status: 503, body: { error: { code: 'NODE_UNREACHABLE' } } })

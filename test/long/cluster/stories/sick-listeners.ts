@@ -15,7 +15,7 @@ export async function sickListeners(t: Test, count: number, sessions: number): P
   const { cluster, nodes, user } = await sharedCluster()
   const { db } = cluster
   const [one, two, three] = nodes
-  const { body: me } = await user.ask<{ user: string }>('GET', '/api/v1/me')
+  const { body: me } = await user.request<{ user: string }>('GET', '/api/v1/me')
   const ghosts = new GhostSessions({ db, user: me.user })
   t.teardown(() => ghosts.leave())
   await ghosts.join()
@@ -72,7 +72,7 @@ async function known(user: ApiUser, names: readonly string[]): Promise<readonly 
   const held = await Promise.all(
     names.map(async (node) => {
       const path = `/api/v1/nodes/${node}/sessions`
-      const { body } = await user.ask<{ items: { id: string; version: number }[] }>('GET', path)
+      const { body } = await user.request<{ items: { id: string; version: number }[] }>('GET', path)
       return body.items.map(({ id, version }) => ({ id, node, version }))
     }),
   )

@@ -126,11 +126,11 @@ async function startAndStop(user: ApiUser): Promise<readonly number[]> {
   const statuses: number[] = []
   for (let at = 0; at < 2; at++) {
     const wanted = { ide: 'jupyterlab' }
-    const start = () => user.ask<SessionAnswer>('POST', '/api/v1/sessions', wanted)
+    const start = () => user.request<SessionAnswer>('POST', '/api/v1/sessions', wanted)
     // HAProxy may close a reused connection without a response. Browsers then retry the request.
     const { status, body } = await start().catch(start)
     statuses.push(status)
-    if (status === 201) await user.ask('DELETE', `/api/v1/sessions/${body.id}?force=true`)
+    if (status === 201) await user.request('DELETE', `/api/v1/sessions/${body.id}?force=true`)
   }
   return statuses
 }

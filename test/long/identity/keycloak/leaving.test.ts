@@ -80,7 +80,7 @@ async function startSite(t: Test, scopes: readonly string[], renewSeconds: numbe
   }
   const schedule = async (user: ApiUser) => {
     const wanted = { cron: '0 4 29 2 *', timeZone: 'UTC', request: { script } }
-    return (await user.ask<{ id: string }>('POST', '/api/v1/schedules', wanted)).body.id
+    return (await user.request<{ id: string }>('POST', '/api/v1/schedules', wanted)).body.id
   }
   /** Lets the time of a schedule come, and returns its problem; null if it has started its job. */
   const tick = async (id: string) => {
@@ -129,7 +129,7 @@ t.test('with offline_access, Atelier follows Keycloak while users are away', asy
   await t.test('a user who leaves a group loses its role, and then all access', async (t) => {
     const { name, page, user, token } = await hire('atelier-admins')
     await realm.leave(name, 'atelier-admins')
-    await until(async () => (await user.ask('GET', '/api/v1/users')).status === 403)
+    await until(async () => (await user.request('GET', '/api/v1/users')).status === 403)
     await realm.leave(name, 'workbench')
     await untilStatus(addresses, token, 403)
     // With offline_access, Keycloak keeps no session for the browser.
