@@ -87,7 +87,7 @@ export interface Membership extends EventEmitter<MembershipEvents> {
    */
   leave(): Promise<void>
   /** Answers a probe that has arrived over TCP; undefined if it is invalid or meant for another member. */
-  answerProbe(probe: Uint8Array): Uint8Array | undefined
+  respondToProbe(probe: Uint8Array): Uint8Array | undefined
   /** Returns the round-trip time of the last direct probe of a member in ms. */
   roundTrip(name: string): number | undefined
   /** Returns how many ms ago a datagram last arrived directly from a member; undefined if never. */
@@ -188,7 +188,7 @@ export class SingleMembership extends EventEmitter<MembershipEvents> implements 
     this.startLeaving()
   }
 
-  answerProbe(): undefined {
+  respondToProbe(): undefined {
     return undefined
   }
 

@@ -143,7 +143,7 @@ export class SwimCore {
   }
 
   /** Returns the update about this node, which refutes `record` if necessary. Undefined for a record of another member. */
-  answer(record: Update): Update | undefined {
+  respond(record: Update): Update | undefined {
     if (this.#isStopped || record.host !== this.#deps.host) return undefined
     this.#apply(record)
     return this.local

@@ -186,9 +186,9 @@ export class SwimMembership extends EventEmitter<MembershipEvents> implements Me
     await this.#channel.close()
   }
 
-  answerProbe(probe: Uint8Array): Uint8Array | undefined {
+  respondToProbe(probe: Uint8Array): Uint8Array | undefined {
     const record = this.#channel.openUpdate(probe)
-    const answer = record && this.#core?.answer(record)
+    const answer = record && this.#core?.respond(record)
     return answer && this.#channel.sealUpdate(answer)
   }
 

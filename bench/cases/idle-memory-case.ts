@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { SessionAnswer } from '../../test/fixtures/api.ts'
+import type { SessionResponse } from '../../test/fixtures/api.ts'
 import { IDLE_IDE } from '../idle-memory/idle-ide.ts'
 import {
   allProcesses,
@@ -71,7 +71,11 @@ async function startSessions(
     say(`session ${started} of ${count}`)
     const some = Array.from({ length: Math.min(AT_ONCE, count - started) }, async () => {
       const asked = { ide: 'jupyterlab' }
-      const { status, body } = await user.request<SessionAnswer>('POST', '/api/v1/sessions', asked)
+      const { status, body } = await user.request<SessionResponse>(
+        'POST',
+        '/api/v1/sessions',
+        asked,
+      )
       if (status !== 201) throw new Error(`the start was refused: ${JSON.stringify(body)}`)
       ids.push(body.id)
       await events.reached(body.id, 'Active')

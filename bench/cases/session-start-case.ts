@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { ApiUser, SessionAnswer } from '../../test/fixtures/api.ts'
+import type { ApiUser, SessionResponse } from '../../test/fixtures/api.ts'
 import { median, percentile } from '../report/statistics.ts'
 import { timeBareIde } from '../session-start/bare-ide.ts'
 import { SessionEvents } from '../session-start/session-events.ts'
@@ -93,7 +93,7 @@ export async function startOne(
   wanted: object = {},
 ): Promise<Start> {
   const clicked = performance.timeOrigin + performance.now()
-  const { status, body } = await user.request<SessionAnswer>('POST', '/api/v1/sessions', {
+  const { status, body } = await user.request<SessionResponse>('POST', '/api/v1/sessions', {
     ide: 'jupyterlab',
     ...wanted,
   })

@@ -4,7 +4,7 @@ import { tsImport } from 'tsx/esm/api'
 import type * as Nginx from '../../src/gateway/nginx.ts'
 import type { Program } from '../processes.ts'
 import { nginxCommand, nginxConfig } from '../upstream/nginx-config.ts'
-import { answers } from '../upstream/upstream.ts'
+import { untilListening } from '../upstream/upstream.ts'
 import { freePort, type Workplace } from '../workplace.ts'
 
 /** What a load balancer stands in front of. */
@@ -26,7 +26,7 @@ export async function startBalancer(
   const port = await freePort()
   const directory = workplace.folder(`${name}-${port}`)
   const program = workplace.processes.start(await COMMANDS[name](directory, port, behind))
-  await answers(port, program)
+  await untilListening(port, program)
   return { program, port }
 }
 

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
-import { answers, type Upstream, type Upstreams } from '../upstream/upstream.ts'
+import { untilListening, type Upstream, type Upstreams } from '../upstream/upstream.ts'
 import { freePort, type Workplace } from '../workplace.ts'
 import type { Contender } from './contender.ts'
 
@@ -31,8 +31,8 @@ export async function startConfigurableHttpProxy(
     ],
     { env: { CONFIGPROXY_AUTH_TOKEN: token } },
   )
-  await answers(port, program)
-  await answers(apiPort, program)
+  await untilListening(port, program)
+  await untilListening(apiPort, program)
   const routes = [files, echo].flatMap((upstream) =>
     idsOf(upstream).map((id) => ({ ...upstream, id })),
   )

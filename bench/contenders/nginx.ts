@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { nginxCommand, nginxConfig } from '../upstream/nginx-config.ts'
-import { answers, type Upstream, type Upstreams } from '../upstream/upstream.ts'
+import { untilListening, type Upstream, type Upstreams } from '../upstream/upstream.ts'
 import { freePort, type Workplace } from '../workplace.ts'
 import type { Contender } from './contender.ts'
 
@@ -35,7 +35,7 @@ export async function startNginx(
   const file = join(directory, 'nginx.conf')
   writeFileSync(file, nginxConfig(directory, http))
   const program = workplace.processes.start(nginxCommand(directory, file))
-  await answers(port, program)
+  await untilListening(port, program)
   return { name: 'nginx', program, portOf: () => port, headers: {} }
 }
 

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { SessionAnswer } from '../../test/fixtures/api.ts'
+import type { SessionResponse } from '../../test/fixtures/api.ts'
 import { startWholeAtelier } from '../session-start/started-atelier.ts'
 import type { Workplace } from '../workplace.ts'
 import { type Host, TITLES } from './host.ts'
@@ -41,7 +41,7 @@ export async function startAtelierHost(
       return clickOn(dialog.getByRole('button', { name: 'Start session' }))
     },
     async endSession() {
-      const { body } = await user.request<{ items: SessionAnswer[] }>('GET', '/api/v1/sessions')
+      const { body } = await user.request<{ items: SessionResponse[] }>('GET', '/api/v1/sessions')
       for (const { id } of body.items) {
         await user.request('DELETE', `/api/v1/sessions/${id}?force=true`)
         await user.untilState(id, 'Stopped')
@@ -55,7 +55,7 @@ export async function startAtelierHost(
     },
   }
   const prepare: Host['prepare'] = async (page, ide) => {
-    const { body } = await user.request<SessionAnswer>('POST', '/api/v1/sessions', { ide })
+    const { body } = await user.request<SessionResponse>('POST', '/api/v1/sessions', { ide })
     await user.untilState(body.id, 'Active')
     await delay(REST_MS)
     return async () => void (await page.goto(line.origin + body.url, { waitUntil: 'commit' }))

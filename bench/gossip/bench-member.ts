@@ -9,7 +9,7 @@ export class BenchMember {
   readonly name: string
   readonly #program: Program
   readonly #seen: Sighting[] = []
-  readonly #answers: Report[] = []
+  readonly #reports: Report[] = []
 
   constructor(name: string, program: Program) {
     this.name = name
@@ -19,7 +19,7 @@ export class BenchMember {
     createInterface({ input: stdout }).on('line', (line) => {
       const report = parseReport(line)
       if (report.type === 'saw') this.#seen.push(report)
-      else this.#answers.push(report)
+      else this.#reports.push(report)
     })
   }
 
@@ -30,25 +30,25 @@ export class BenchMember {
 
   /** Returns the time of its join request, and its address. */
   async joined(): Promise<Extract<Report, { type: 'joined' }>> {
-    return this.#answer('joined')
+    return this.#nextReport('joined')
   }
 
   /** Returns the number of bytes sent so far. */
   async counts(): Promise<Extract<Report, { type: 'counts' }>> {
     this.#tell('counts')
-    return this.#answer('counts')
+    return this.#nextReport('counts')
   }
 
   /** Makes the member announce a new version, and returns the time when it started. */
   async tellVersion(version: string): Promise<number> {
     this.#tell(`meta ${version}`)
-    return (await this.#answer('meta')).at
+    return (await this.#nextReport('meta')).at
   }
 
   /** Makes the member leave the cluster, and returns the time when it started. */
   async leave(): Promise<number> {
     this.#tell('leave')
-    return (await this.#answer('leave')).at
+    return (await this.#nextReport('leave')).at
   }
 
   /** Returns the CPU time so far, in microseconds. Throws if the process has ended. */
@@ -79,12 +79,14 @@ export class BenchMember {
     this.#program.child.stdin?.write(`${order}\n`)
   }
 
-  async #answer<Type extends Report['type']>(type: Type): Promise<Extract<Report, { type: Type }>> {
+  async #nextReport<Type extends Report['type']>(
+    type: Type,
+  ): Promise<Extract<Report, { type: Type }>> {
     return until(
       () => {
         this.requireRunning()
-        const index = this.#answers.findIndex((report) => report.type === type)
-        const [answer] = index < 0 ? [] : this.#answers.splice(index, 1)
+        const index = this.#reports.findIndex((report) => report.type === type)
+        const [answer] = index < 0 ? [] : this.#reports.splice(index, 1)
         return answer as Extract<Report, { type: Type }> | undefined
       },
       60_000,

@@ -16,7 +16,7 @@ import type { Report } from './reports.ts'
 const [, , name = '', seed = ''] = process.argv
 // Stands for the HTTP server of a node.
 const server = createServer(({ url = '' }, response) => {
-  response.end(member.answerProbe(Buffer.from(url.slice(1), 'base64url')))
+  response.end(member.respondToProbe(Buffer.from(url.slice(1), 'base64url')))
 })
 await once(server.listen(0, '127.0.0.1'), 'listening')
 const member = new SwimMembership({

@@ -4,7 +4,7 @@ import { type IncomingMessage, request } from 'node:http'
 import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { SessionAnswer } from '../../test/fixtures/api.ts'
+import type { SessionResponse } from '../../test/fixtures/api.ts'
 
 /** After this time without the expected event, the benchmark fails, in ms. */
 const PATIENCE_MS = 300_000
@@ -15,7 +15,7 @@ export class Person {
   readonly port: number
   readonly cookie: string
   /** The latest event of each session. */
-  readonly sessions = new Map<string, SessionAnswer>()
+  readonly sessions = new Map<string, SessionResponse>()
   readonly #removed = new Set<string>()
   readonly #news = new EventEmitter()
   #stream: IncomingMessage | undefined
@@ -40,7 +40,7 @@ export class Person {
   /** Starts a session, waits until it is Active, and loads a page of it. */
   async start(): Promise<void> {
     const body = await this.#request('POST', '/api/v1/sessions', { ide: 'jupyterlab' })
-    const { id, url } = JSON.parse(body) as SessionAnswer
+    const { id, url } = JSON.parse(body) as SessionResponse
     await this.#reached(id, 'Active')
     await this.#request('GET', `${url}api/status`)
   }
@@ -66,7 +66,7 @@ export class Person {
     lines.on('line', (line) => {
       if (line.startsWith('event: ')) event = line.slice('event: '.length)
       if (!line.startsWith('data: ')) return
-      const session = JSON.parse(line.slice('data: '.length)) as SessionAnswer
+      const session = JSON.parse(line.slice('data: '.length)) as SessionResponse
       if (event === 'removed') this.#removed.add(session.id)
       if (event !== 'session') return
       this.sessions.set(session.id, session)

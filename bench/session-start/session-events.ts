@@ -1,4 +1,4 @@
-import type { ApiUser, SessionAnswer } from '../../test/fixtures/api.ts'
+import type { ApiUser, SessionResponse } from '../../test/fixtures/api.ts'
 
 /** Reads the event stream of the API like the home page, and records when each session reached a state. */
 export class SessionEvents {
@@ -57,7 +57,7 @@ export class SessionEvents {
   #take(event: string, now: number): void {
     const [, data] = /^event: session\ndata: (.*)$/m.exec(event) ?? []
     if (data === undefined) return
-    const { id, state } = JSON.parse(data) as SessionAnswer
+    const { id, state } = JSON.parse(data) as SessionResponse
     const key = `${id} ${state}`
     if (!this.#reached.has(key)) this.#reached.set(key, now)
     this.#waiting.get(key)?.(now)

@@ -58,7 +58,7 @@ async function startFiles(workplace: Workplace): Promise<Upstream> {
   const file = join(directory, 'nginx.conf')
   writeFileSync(file, nginxConfig(directory, http))
   const program = workplace.processes.start(nginxCommand(directory, file))
-  await answers(port, program)
+  await untilListening(port, program)
   return { id, socket, port }
 }
 
@@ -72,7 +72,7 @@ async function startEcho(workplace: Workplace): Promise<Upstream> {
 }
 
 /** Waits until the program listens on the port. Throws if the program ends first. */
-export async function answers(port: number, program: Program): Promise<void> {
+export async function untilListening(port: number, program: Program): Promise<void> {
   for (;;) {
     program.requireRunning()
     const socket = connect(port, '127.0.0.1')

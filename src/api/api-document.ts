@@ -1,8 +1,8 @@
 import type { z } from 'zod'
 import { SCOPES } from '../auth/api-token.ts'
-import { errorAnswer, errorsOf, errorResponses } from './error-responses.ts'
+import { errorSchema, errorsOf, errorResponses } from './error-responses.ts'
 import { JsonSchemas, type JsonSchema } from './json-schemas.ts'
-import type { AddedOperation, AnswerShape, Fields } from './operation.ts'
+import type { AddedOperation, ResponseShape, Fields } from './operation.ts'
 import { isOptional } from './api.ts'
 
 /** The groups of operations in generated clients, with the first segments of their paths. */
@@ -42,7 +42,7 @@ export function apiDocument(
   { version, cookieName }: ServerFacts,
 ) {
   const schemas = new JsonSchemas()
-  schemas.of(errorAnswer)
+  schemas.of(errorSchema)
   const paths: Record<string, Record<string, unknown>> = {}
   for (const operation of operations) {
     const path = (paths[operation.path] ??= {})
@@ -144,14 +144,14 @@ function answersOf(operation: AddedOperation, schemas: JsonSchemas): JsonSchema 
     }
     return { 200: { description: 'Server-sent events, each with JSON as its data.', content } }
   }
-  const answers = Object.entries(operation.answers).map(([status, answer]) => [
+  const answers = Object.entries(operation.responses).map(([status, answer]) => [
     status,
     answerOf(answer, schemas),
   ])
   return Object.fromEntries(answers)
 }
 
-function answerOf({ description, headers = {}, body, texts }: AnswerShape, schemas: JsonSchemas) {
+function answerOf({ description, headers = {}, body, texts }: ResponseShape, schemas: JsonSchemas) {
   const described = Object.entries(headers).map(([name, text]) => [
     name,
     { description: text, schema: { type: 'string' } },
@@ -165,7 +165,7 @@ function answerOf({ description, headers = {}, body, texts }: AnswerShape, schem
   }
 }
 
-function textContent(texts: AnswerShape['texts'] = {}): JsonSchema {
+function textContent(texts: ResponseShape['texts'] = {}): JsonSchema {
   const entries = Object.entries(texts).map(([type, description]) => [
     type,
     { schema: { type: 'string', description } },

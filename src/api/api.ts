@@ -8,14 +8,14 @@ import { allowedMethods } from './middleware.ts'
 import { eventStream, type EventStream, type OpenStreams } from './event-stream.ts'
 import type {
   AddedOperation,
-  AnswerOf,
+  OperationResponse,
   Operation,
   RequestOf,
   RequestShape,
   SendEvent,
   SignedInRequestOf,
   StreamOperation,
-  TextAnswer,
+  TextResponse,
 } from './operation.ts'
 import { requireReach } from './others.ts'
 import type { SignedIn } from './sign-in/signed-in.ts'
@@ -71,7 +71,7 @@ export class Api {
   }
 
   /** Adds an operation that requires this scope; requests without the scope get FORBIDDEN_SCOPE. */
-  add<const O extends Operation, const A extends AnswerOf<NoInfer<O>>>(
+  add<const O extends Operation, const A extends OperationResponse<NoInfer<O>>>(
     scope: Scope,
     operation: O,
     handler: (request: SignedInRequestOf<O>) => A | Promise<A>,
@@ -82,7 +82,7 @@ export class Api {
   }
 
   /** Adds an operation that requires no sign-in. */
-  addOpen<const O extends Operation, const A extends AnswerOf<NoInfer<O>>>(
+  addOpen<const O extends Operation, const A extends OperationResponse<NoInfer<O>>>(
     operation: O,
     handler: (request: RequestOf<O>) => A | Promise<A>,
   ): void {
@@ -202,7 +202,7 @@ function answer(
     status: number
     headers?: Readonly<Record<string, string>>
     body?: unknown
-    text?: TextAnswer
+    text?: TextResponse
   },
 ): void {
   ctx.status = status

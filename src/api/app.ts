@@ -7,7 +7,7 @@ import type { Log } from '../log.ts'
 import type { Api } from './api.ts'
 import { type AssetDeps, assetsElsewhere } from './assets-elsewhere.ts'
 import { manual } from './manual.ts'
-import { errorAnswers, genuineHops, ownOrigin } from './middleware.ts'
+import { errorMiddleware, genuineHops, ownOrigin } from './middleware.ts'
 import { type PageKeyDeps, type PageDeps, pages } from './pages.ts'
 
 interface ControlDeps extends AssetDeps, PageDeps, PageKeyDeps {
@@ -30,7 +30,7 @@ export function controlApp(deps: ControlDeps): Koa {
   const app = new Koa()
   app.silent = true
 
-  app.use(errorAnswers(log))
+  app.use(errorMiddleware(log))
   app.use(securityHeaders())
   app.use(genuineHops({ isFromPeer }))
   app.use(openRouter.routes())

@@ -8,7 +8,7 @@ export interface DocumentDeps {
   readonly cookie: Pick<SignInCookie, 'name'>
 }
 
-const documentAnswer = z.looseObject({ openapi: z.string(), paths: z.looseObject({}) })
+const documentResponse = z.looseObject({ openapi: z.string(), paths: z.looseObject({}) })
 
 /** `GET /openapi.json`: the OpenAPI document of this API. */
 export function documentRoutes(api: Api, { version, cookie }: DocumentDeps): void {
@@ -19,7 +19,7 @@ export function documentRoutes(api: Api, { version, cookie }: DocumentDeps): voi
       method: 'get',
       path: '/openapi.json',
       summary: 'This document',
-      answers: { 200: { description: 'OpenAPI 3.1.', body: documentAnswer } },
+      responses: { 200: { description: 'OpenAPI 3.1.', body: documentResponse } },
     },
     () => {
       document ??= apiDocument(api.operations, { version, cookieName: cookie.name })

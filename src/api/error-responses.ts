@@ -4,7 +4,7 @@ import { trueOrMissing } from './answer-fields.ts'
 import type { JsonSchema } from './json-schemas.ts'
 import type { AddedOperation } from './operation.ts'
 
-export const errorAnswer = z
+export const errorSchema = z
   .object({
     error: z.object({
       // Not an enumeration: generated clients would fail on a code that a later version adds.

@@ -7,15 +7,15 @@ import type { SessionCache } from '../sessions/session-cache.ts'
 import { isFinal, type Session } from '../sessions/session.ts'
 import type { SessionReports } from '../sessions/session-reports.ts'
 import type { Api } from './api.ts'
-import { idesAnswer } from './sessions/ides.ts'
-import { jobAnswer, type JobExtras, jobJson } from './jobs/job-json.ts'
-import { noticeJson, noticesAnswer } from './admin/notice-json.ts'
+import { idesResponse } from './sessions/ides.ts'
+import { jobResponse, type JobExtras, jobJson } from './jobs/job-json.ts'
+import { noticeJson, noticesResponse } from './admin/notice-json.ts'
 import type { NoticeDeps } from './admin/notices.ts'
 import { watchReachable } from './nodes/reachable-events.ts'
 import {
   maintenanceJson,
   reportJson,
-  sessionAnswer,
+  sessionResponse,
   type SessionExtras,
   sessionJson,
 } from './sessions/session-json.ts'
@@ -32,7 +32,7 @@ export interface EventDeps extends NoticeDeps {
 
 const usageEvent = z.object({
   items: z.array(
-    sessionAnswer.pick({
+    sessionResponse.pick({
       id: true,
       cpuPercent: true,
       memoryBytes: true,
@@ -49,14 +49,14 @@ const followEvents = {
   path: '/events',
   summary: 'Changes to your sessions and jobs, the IDEs and the notices, as they happen',
   events: {
-    session: sessionAnswer.describe(
+    session: sessionResponse.describe(
       'A session that is new or has changed, or whose node has become reachable or unreachable or has another deadline.',
     ),
     removed: z.object({ id: z.string() }).describe('A session that was removed.'),
     usage: usageEvent.describe('Current resource use of your sessions.'),
-    job: jobAnswer.describe('A job that is new or has changed.'),
-    ides: idesAnswer.describe('All IDEs, whenever one changes.'),
-    notices: noticesAnswer.describe('All current notices: at once, and after each change.'),
+    job: jobResponse.describe('A job that is new or has changed.'),
+    ides: idesResponse.describe('All IDEs, whenever one changes.'),
+    notices: noticesResponse.describe('All current notices: at once, and after each change.'),
   },
 } as const
 

@@ -14,7 +14,7 @@ import { isByToken, type SignedIn } from './sign-in/signed-in.ts'
  * Converts every thrown error to `{error: {code, message}}`. Errors that are not in `ERRORS` are
  * logged and answered as INTERNAL.
  */
-export function errorAnswers(log: Log): Middleware {
+export function errorMiddleware(log: Log): Middleware {
   return async (ctx, next) => {
     try {
       await next()

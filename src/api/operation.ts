@@ -11,7 +11,7 @@ import type { SignedIn } from './sign-in/signed-in.ts'
 export type Fields = Readonly<Record<string, z.ZodType>>
 
 /** A response of one status: its description, its headers with descriptions, and its JSON body. */
-export interface AnswerShape {
+export interface ResponseShape {
   readonly description: string
   readonly headers?: Readonly<Record<string, string>>
   readonly body?: z.ZodType
@@ -20,7 +20,7 @@ export interface AnswerShape {
 }
 
 /** A response that is not JSON: one of the media types of the operation, and its content. */
-export interface TextAnswer {
+export interface TextResponse {
   readonly type: string
   readonly content: string | Readable
 }
@@ -70,7 +70,7 @@ export interface RequestShape {
 
 /** An operation that returns JSON or nothing, by status. */
 export interface Operation extends RequestShape {
-  readonly answers: Readonly<Record<number, AnswerShape>>
+  readonly responses: Readonly<Record<number, ResponseShape>>
 }
 
 /**
@@ -102,26 +102,26 @@ export type SignedInRequestOf<O extends RequestShape> = RequestOf<O> & SignedIn
  * The response of a handler: one of the operation's statuses, with the body that its schema
  * describes.
  */
-export type AnswerOf<O extends Operation> =
+export type OperationResponse<O extends Operation> =
   | {
-      readonly [S in keyof O['answers'] & number]: {
+      readonly [S in keyof O['responses'] & number]: {
         readonly status: S
         readonly headers?: Readonly<Record<string, string>>
-      } & (O['answers'][S] extends { body: infer B extends z.ZodType }
+      } & (O['responses'][S] extends { body: infer B extends z.ZodType }
         ? { readonly body: DeepReadonly<z.input<B>> }
         : { readonly body?: undefined })
-    }[keyof O['answers'] & number]
+    }[keyof O['responses'] & number]
   | TextAnswerOf<O>
 
 type TextAnswerOf<O extends Operation> = {
-  readonly [S in keyof O['answers'] & number]: O['answers'][S] extends { texts: object }
+  readonly [S in keyof O['responses'] & number]: O['responses'][S] extends { texts: object }
     ? {
         readonly status: S
         readonly headers?: Readonly<Record<string, string>>
-        readonly text: TextAnswer
+        readonly text: TextResponse
       }
     : never
-}[keyof O['answers'] & number]
+}[keyof O['responses'] & number]
 
 /** Sends an event with its name, data and the id that a reconnecting client sends back. */
 export type SendEvent<O extends StreamOperation> = <E extends keyof O['events'] & string>(

@@ -37,7 +37,11 @@ interface FileServerDeps {
   readonly onUnused: () => void
 }
 
-type Answer = (request: IncomingMessage, response: ServerResponse, ask: never) => Promise<void>
+type HttpResponse = (
+  request: IncomingMessage,
+  response: ServerResponse,
+  ask: never,
+) => Promise<void>
 
 /**
  * Serves the files of the account that runs it to nodes, over HTTP on a unix socket. The path names an operation, and
@@ -50,7 +54,7 @@ export function fileServer(deps: FileServerDeps): Server {
   const uploads = new Uploads({ bin })
   const relocations = new Relocations({ bin, home })
   let holders = 0
-  const operations: Readonly<Record<string, Answer>> = {
+  const operations: Readonly<Record<string, HttpResponse>> = {
     list: json((ask: FolderQuery) => listing.list(ask)),
     'create-folder': json(createFolder),
     rename: json(renameFile),
@@ -110,7 +114,7 @@ export function fileServer(deps: FileServerDeps): Server {
   })
 }
 
-function json<T>(run: (ask: T) => Promise<unknown>): Answer {
+function json<T>(run: (ask: T) => Promise<unknown>): HttpResponse {
   return async (_request, response, ask) => send(response, await run(ask as T))
 }
 

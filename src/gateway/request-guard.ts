@@ -92,12 +92,12 @@ export function connectPlanes(
 }
 
 /** Records after how many ms a response began. */
-export interface AnswerTimer {
+export interface ResponseTimer {
   add(plane: 'control' | 'sessions', hop: 'here' | 'other-node', status: number, ms: number): void
 }
 
 /** Measures how long the responses of a server take to begin, by plane and by the node that answers. */
-export function measureAnswers(server: Server, times: AnswerTimer): void {
+export function measureResponses(server: Server, times: ResponseTimer): void {
   onResponses(server, (response, status, ms) => {
     if (isProbe(response.req)) return
     const plane = isSessionTraffic(response.req.url) ? 'sessions' : 'control'

@@ -8,7 +8,7 @@ import { AtelierError } from '../errors.ts'
 import { type Client, HOP_HEADER } from '../nodes/peers/sealed-hops.ts'
 import { appAddress, appOfHost, type WebApp } from '../sessions/web-apps/app-address.ts'
 import { hasBody } from './http-server.ts'
-import { redirectAnswer, sendAnswer, sendError } from './proxy/error-answers.ts'
+import { redirectResponse, sendResponse, sendError } from './proxy/error-answers.ts'
 import { appRequestUrl } from './proxy/route.ts'
 import { type AppRequests, isSessionTraffic } from './request-guard.ts'
 import { appOfReferrer, misplaced } from './root-requests.ts'
@@ -54,7 +54,7 @@ export class WebApps implements AppRequests {
     const { url = '' } = request
     const app = appOfHost(request.headers.host, this.#deps.domain())
     if (app === undefined && isSessionTraffic(url)) return false
-    const answer = this.#answerTo(request, app)
+    const answer = this.#responderFor(request, app)
     if (answer === undefined) {
       if (typeof app === 'object') request.url = appRequestUrl(app, url)
       return false
@@ -97,7 +97,7 @@ export class WebApps implements AppRequests {
   }
 
   /** Returns the function that responds to a request; undefined if a plane must handle it. */
-  #answerTo(
+  #responderFor(
     request: IncomingMessage,
     app: WebApp | 'invalid' | undefined,
   ): ((response: ServerResponse) => Promise<void>) | undefined {
@@ -118,7 +118,7 @@ export class WebApps implements AppRequests {
       return async (response) => {
         // The browser sends the body again to the new address.
         if (hasBody(request)) await finished(request.resume())
-        sendAnswer(request, response, redirectAnswer(307, location))
+        sendResponse(request, response, redirectResponse(307, location))
       }
     }
     const error = misplaced(url)
@@ -147,12 +147,12 @@ export class WebApps implements AppRequests {
       const home = new URL(`${scheme}://${host}`).origin
       const code = codes.create(app, { signIn: visitor.signIn, home }, rest)
       const location = `${address}${SIGN_IN_PATH}?code=${code}`
-      return sendAnswer(request, response, redirectAnswer(302, location))
+      return sendResponse(request, response, redirectResponse(302, location))
     }
     // Below Atelier's address, a page can do everything that its user can.
     if (session.user !== visitor.user) throw new AtelierError('APP_ADDRESS_MISSING')
     const path = `/s/${app.id}/p/${app.port}${rest}`
-    sendAnswer(request, response, redirectAnswer(302, path))
+    sendResponse(request, response, redirectResponse(302, path))
   }
 
   /** Signs the browser in at the app's address with a one-time code. */
@@ -164,12 +164,12 @@ export class WebApps implements AppRequests {
     const code = new URL(request.url ?? '', address).searchParams.get('code') ?? ''
     const redeemed = await codes.redeem(code, app)
     // After an invalid code, the app's address asks for a new one if the browser has no cookie.
-    const answer = redirectAnswer(302, address + (redeemed?.path ?? '/'))
-    if (redeemed?.isValid !== true) return sendAnswer(request, response, answer)
+    const answer = redirectResponse(302, address + (redeemed?.path ?? '/'))
+    if (redeemed?.isValid !== true) return sendResponse(request, response, answer)
     const headers = {
       ...answer.headers,
       'set-cookie': cookie.seal(app, redeemed.pass, scheme === 'https'),
     }
-    sendAnswer(request, response, { ...answer, headers })
+    sendResponse(request, response, { ...answer, headers })
   }
 }

@@ -18,7 +18,7 @@ interface NodesDeps {
   readonly jobs: Pick<RunningJobs, 'all'>
   readonly externalClusters: Pick<ExternalClusters, 'isShared'>
   readonly deadServers: Pick<DeadServers, 'declare'>
-  readonly serverAnswers: (url: string) => Promise<boolean>
+  readonly isServerReachable: (url: string) => Promise<boolean>
 }
 
 export class Nodes {
@@ -95,7 +95,7 @@ export class Nodes {
   /** True if a node has sessions or jobs, and its server is evidently on. */
   async #mayStillWork(name: string): Promise<boolean> {
     const { sessions, jobs, url } = this.#view(await this.#find(name))
-    return sessions + jobs > 0 && this.#deps.serverAnswers(url)
+    return sessions + jobs > 0 && this.#deps.isServerReachable(url)
   }
 
   #responds(name: string): boolean {

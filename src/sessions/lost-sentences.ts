@@ -4,7 +4,7 @@ export function lostSentence(node: string): string {
 }
 
 /** Explains why a session or job waits if its Launcher or Launcher cluster does not respond. */
-export function noAnswerSentence(cluster: string | null): string {
+export function noResponseSentence(cluster: string | null): string {
   if (cluster === null) return 'Waiting for the Launcher, which does not respond.'
   return `Waiting for the Launcher cluster ${cluster}, which does not respond.`
 }

@@ -53,7 +53,7 @@ interface PlacementDeps {
    * If set, checks whether a chosen node responds, because gossip needs seconds to detect a
    * failed node.
    */
-  readonly answers?: (member: Member) => Promise<boolean>
+  readonly isReachable?: (member: Member) => Promise<boolean>
   readonly log: Log
 }
 
@@ -144,7 +144,9 @@ export class Placement {
     if (member === undefined) return false
     // An unhealthy node never reports that it is ready.
     return (
-      this.#deps.answers === undefined || this.#isUnhealthy(member) || this.#deps.answers(member)
+      this.#deps.isReachable === undefined ||
+      this.#isUnhealthy(member) ||
+      this.#deps.isReachable(member)
     )
   }
 

@@ -4,7 +4,7 @@ import type { Ending } from '../launcher/end-job.ts'
 import { isFinalStatus, type Job, newClusterJobId } from '../launcher/service/job.ts'
 import { runningTime } from '../system/running-time.ts'
 import { HelperUnavailable } from './helper/helper-error.ts'
-import { noAnswerSentence } from './lost-sentences.ts'
+import { noResponseSentence } from './lost-sentences.ts'
 import { nextStep, type Step } from './next-step.ts'
 import {
   isFinal,
@@ -86,7 +86,7 @@ export class ReconcileSessions implements Task {
     this.#deps = deps
     this.name = reconcilerOf(deps.cluster)
     this.#orphans = new SessionOrphans(deps)
-    this.#waiting = noAnswerSentence(deps.cluster)
+    this.#waiting = noResponseSentence(deps.cluster)
   }
 
   /**

@@ -8,13 +8,13 @@ import {
   type AppRequests,
   connectPlanes,
   type DataPlane,
-  measureAnswers,
+  measureResponses,
   NodeRequestGuard,
   type RequestGuardDeps,
 } from '../gateway/request-guard.ts'
 import type { InheritedSocket } from '../gateway/inherited-socket.ts'
 import type { Log } from '../log.ts'
-import type { AnswerTimes } from '../monitoring/metrics/traffic-metrics.ts'
+import type { ResponseTimes } from '../monitoring/metrics/traffic-metrics.ts'
 import type { NodeFiles } from './files.ts'
 import { LiveCertificate } from '../gateway/live-certificate.ts'
 import { redirectToHttps, toHttps } from '../gateway/redirects.ts'
@@ -108,9 +108,9 @@ export class NodeServers {
   }
 
   /** Measures the responses to browsers and other nodes. */
-  measureAnswers(times: Pick<AnswerTimes, 'add'>): void {
-    measureAnswers(this.server, times)
-    if (this.#peer) measureAnswers(this.#peer.server, times)
+  measureResponses(times: Pick<ResponseTimes, 'add'>): void {
+    measureResponses(this.server, times)
+    if (this.#peer) measureResponses(this.#peer.server, times)
   }
 
   /**

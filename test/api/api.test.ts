@@ -7,7 +7,7 @@ import { z } from 'zod'
 import type { Scope } from '../../src/auth/api-token.ts'
 import { apiDocument } from '../../src/api/api-document.ts'
 import { Api } from '../../src/api/api.ts'
-import { errorAnswers } from '../../src/api/middleware.ts'
+import { errorMiddleware } from '../../src/api/middleware.ts'
 import { OpenStreams } from '../../src/api/event-stream.ts'
 import { queryInteger, queryList } from '../../src/api/request-fields.ts'
 import { AtelierError } from '../../src/errors.ts'
@@ -48,7 +48,7 @@ function books(): Api {
       query: { copies: queryInteger(1, 9, 1), in: queryList(['en', 'de']).optional() },
       headers: { 'if-match': z.string().regex(/^"/).optional() },
       body: book,
-      answers: { 201: { description: 'Written.', headers: { Location: 'Where.' }, body: book } },
+      responses: { 201: { description: 'Written.', headers: { Location: 'Where.' }, body: book } },
     },
     ({ user, params, query, headers, body }) => {
       const title = [body.title, user, params.shelf, query.copies, query.in, headers['if-match']]
@@ -62,7 +62,7 @@ function books(): Api {
       path: '/shelves/{shelf}',
       summary: 'Burn all books',
       params: { shelf: z.string() },
-      answers: { 204: { description: 'Burnt.' } },
+      responses: { 204: { description: 'Burnt.' } },
     },
     () => ({ status: 204 }),
   )
@@ -86,7 +86,7 @@ function books(): Api {
 }
 
 async function serve(t: Test): Promise<(path: string, init?: RequestInit) => Promise<Response>> {
-  const app = new Koa().use(errorAnswers(silent)).use(bodyParser({ enableTypes: ['json'] }))
+  const app = new Koa().use(errorMiddleware(silent)).use(bodyParser({ enableTypes: ['json'] }))
   for (const middleware of books().middleware()) app.use(middleware)
   const server = app.listen(0, '127.0.0.1')
   await once(server, 'listening')
@@ -190,7 +190,7 @@ t.test('the OpenAPI document describes every operation', (t) => {
       method: 'get',
       path: '/x',
       summary: 'x',
-      answers,
+      responses: answers,
       scope: null,
     } as const
     apiDocument([...books().operations, operation], { version: '1', cookieName: 'c' })

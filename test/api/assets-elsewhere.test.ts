@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import Koa from 'koa'
 import t, { type Test } from 'tap'
 import { assetsElsewhere } from '../../src/api/assets-elsewhere.ts'
-import { errorAnswers } from '../../src/api/middleware.ts'
+import { errorMiddleware } from '../../src/api/middleware.ts'
 import { pages } from '../../src/api/pages.ts'
 import { PeerAssets } from '../../src/nodes/peers/peer-assets.ts'
 import { PeerClient } from '../../src/nodes/peers/peer-client.ts'
@@ -29,7 +29,7 @@ async function startNodes(t: Test, assets: Readonly<Record<string, string>>) {
     const others = () => nodes.filter((node) => node.name !== name)
     const asked: string[] = []
     const app = new Koa()
-    app.use(errorAnswers(silent))
+    app.use(errorMiddleware(silent))
     app.use((ctx, next) => {
       asked.push(ctx.url)
       return next()

@@ -32,7 +32,7 @@ t.test('ends a stream that is requested while the node shuts down', async (t) =>
     reports: { own: () => [] },
     usage: new EventEmitter(),
     addressesOf: async () => [],
-    gossip: { answerProbe: () => undefined },
+    gossip: { respondToProbe: () => undefined },
     examination: {
       facts: () => ({}),
       heard: () => ({}),

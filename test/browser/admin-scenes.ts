@@ -1,28 +1,28 @@
 import type { Page } from 'playwright-core'
 import { AUDIT_SCENE } from './audit-scenes.ts'
 import {
-  answerDashboard,
+  mockDashboard,
   someNotices,
   someProjects,
   type DashboardScene,
 } from './dashboard-scenes.ts'
 import type { Scene } from './scene-check.ts'
 import { sessionView } from './scenes.ts'
-import { answerUsers } from './user-scenes.ts'
+import { mockUsers } from './user-scenes.ts'
 
 /** Returns the API responses for administrators. */
 export const has = (scene: DashboardScene) => ({
-  more: (page: Page) => answerDashboard(page, scene),
+  more: (page: Page) => mockDashboard(page, scene),
 })
 const admin = { path: '/admin', heading: 'Dashboard' }
 const charts = (page: Page) => page.getByRole('figure', { name: 'Memory in use' }).waitFor()
 /** Scenes of the administrator pages, the history pages and the projects on the home page. */
 export const ADMIN_SCENES: readonly Scene[] = [
-  { name: 'dashboard', ...admin, answers: has({}), show: charts },
+  { name: 'dashboard', ...admin, responses: has({}), show: charts },
   {
     name: 'dashboard-month',
     ...admin,
-    answers: has({}),
+    responses: has({}),
     show: async (page) => {
       await page.getByRole('button', { name: 'Month' }).click()
       await page.getByRole('heading', { name: 'Over the last 30 days' }).waitFor()
@@ -32,19 +32,19 @@ export const ADMIN_SCENES: readonly Scene[] = [
   {
     name: 'dashboard-first-minute',
     ...admin,
-    answers: has({ series: 'one' }),
+    responses: has({ series: 'one' }),
     show: charts,
   },
   {
     name: 'dashboard-empty',
     ...admin,
-    answers: has({ many: false, series: 'none' }),
+    responses: has({ many: false, series: 'none' }),
     show: (page) => page.getByText('Atelier adds a point every minute.').waitFor(),
   },
   {
     name: 'dashboard-user',
     ...admin,
-    answers: has({}),
+    responses: has({}),
     heading: 'Running now',
     show: async (page) => {
       await page.getByRole('link', { name: 'Running sessions and jobs of bob' }).click()
@@ -54,7 +54,7 @@ export const ADMIN_SCENES: readonly Scene[] = [
   {
     name: 'dashboard-stop',
     ...admin,
-    answers: has({}),
+    responses: has({}),
     heading: 'Stop the session of alice?',
     show: (page) =>
       page.getByRole('button', { name: 'Stop the session “thesis” of alice' }).first().click(),
@@ -62,34 +62,34 @@ export const ADMIN_SCENES: readonly Scene[] = [
   {
     name: 'dashboard-error',
     ...admin,
-    answers: has({ unavailable: true }),
+    responses: has({ unavailable: true }),
     show: (page) => page.getByText('The dashboard could not be loaded').waitFor(),
   },
   {
     name: 'dashboard-lost-node',
     ...admin,
-    answers: has({ series: 'none', lost: true }),
+    responses: has({ series: 'none', lost: true }),
     show: (page) => page.getByRole('alert').getByText('node-3 does not respond').waitFor(),
   },
   ...['Users', 'Usage'].map((heading): Scene => ({
     name: `admin-${heading.toLowerCase()}`,
     path: `/admin/${heading.toLowerCase()}`,
     heading,
-    answers: { more: answerUsers },
+    responses: { more: mockUsers },
     show: (page) => page.getByText('50 of 300 users').waitFor(),
   })),
   {
     name: 'admin-history',
     path: '/admin/history',
     heading: 'History',
-    answers: has({}),
+    responses: has({}),
     show: (page) => page.getByRole('button', { name: 'Show more' }).waitFor(),
   },
   {
     name: 'admin-history-none',
     path: '/admin/history?state=Killed&user=alice',
     heading: 'History',
-    answers: has({}),
+    responses: has({}),
     show: (page) => page.getByText('No ended session or job matches these filters.').waitFor(),
   },
   AUDIT_SCENE,
@@ -97,21 +97,21 @@ export const ADMIN_SCENES: readonly Scene[] = [
     name: 'own-history',
     path: '/history',
     heading: 'History',
-    answers: has({}),
+    responses: has({}),
     show: (page) => page.getByText('This month:').waitFor(),
   },
   {
     name: 'admin-notices',
     path: '/admin/notices',
     heading: 'All notices',
-    answers: has({ notices: someNotices() }),
+    responses: has({ notices: someNotices() }),
     show: (page) => page.getByRole('table', { name: 'Notices' }).waitFor(),
   },
   {
     name: 'home-projects',
     path: '/',
     heading: 'Recent projects',
-    answers: {
+    responses: {
       ...has({ projects: someProjects(), notices: someNotices() }),
       sessions: [sessionView('on', { folder: '/home/alice/notes', ide: 'vscode' })],
     },
@@ -121,7 +121,7 @@ export const ADMIN_SCENES: readonly Scene[] = [
     name: 'home-projects-none',
     path: '/',
     heading: 'Recent projects',
-    answers: { ...has({}), sessions: [] },
+    responses: { ...has({}), sessions: [] },
     show: (page) => page.getByText('No projects yet.').waitFor(),
   },
 ]

@@ -47,6 +47,6 @@ export const AUDIT_SCENE: Scene = {
   name: 'admin-audit',
   path: '/admin/audit?user=bob',
   heading: 'Audit log',
-  answers: { more: async (page) => void (await answerAudit(page)) },
+  responses: { more: async (page) => void (await answerAudit(page)) },
   show: (page) => page.getByText(String.raw`-\u000a\u202evsc.exe`).waitFor(),
 }

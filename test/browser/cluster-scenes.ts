@@ -25,28 +25,28 @@ const cluster = { path: '/cluster', heading: 'Cluster' }
 /** Scenes of the pages that show a cluster. */
 export const CLUSTER_SCENES: readonly Scene[] = (
   [
-    { name: 'cluster', ...cluster, answers: { nodes: someNodes() } },
+    { name: 'cluster', ...cluster, responses: { nodes: someNodes() } },
     {
       name: 'cluster-three',
       ...cluster,
-      answers: { nodes: THREE_NODES, nodeSessions: nodeSessions() },
+      responses: { nodes: THREE_NODES, nodeSessions: nodeSessions() },
       show: async (page) => {
         await page.getByRole('button', { name: '4 sessions of node-1' }).click()
         await page.getByRole('table', { name: 'Sessions of node-1' }).waitFor()
       },
     },
-    { name: 'cluster-one', ...cluster, answers: { nodes: ONE } },
+    { name: 'cluster-one', ...cluster, responses: { nodes: ONE } },
     {
       name: 'cluster-drain',
       ...cluster,
-      answers: { nodes: THREE_NODES },
+      responses: { nodes: THREE_NODES },
       heading: 'Drain node-1?',
       show: (page) => page.getByRole('button', { name: 'Drain node-1', exact: true }).click(),
     },
     {
       name: 'cluster-remove-refused',
       ...cluster,
-      answers: { nodes: someNodes() },
+      responses: { nodes: someNodes() },
       heading: 'Remove node-4?',
       show: async (page) => {
         await page.getByRole('button', { name: 'Remove node-4' }).click()
@@ -57,11 +57,11 @@ export const CLUSTER_SCENES: readonly Scene[] = (
     {
       name: 'cluster-error',
       ...cluster,
-      answers: { nodes: 'unavailable' },
+      responses: { nodes: 'unavailable' },
       show: (page) => page.getByText('The nodes could not be loaded').waitFor(),
     },
     { name: 'home-cluster', path: '/', heading: 'Sessions' },
     { name: 'start-lost', path: '/sessions/lost', heading: /server of thesis is lost/ },
     { name: 'start-unreachable', path: '/sessions/coming', heading: 'Starting JupyterLab' },
   ] satisfies readonly Scene[]
-).map((scene: Scene) => ({ ...scene, answers: { sessions: SPREAD_SESSIONS, ...scene.answers } }))
+).map((scene: Scene) => ({ ...scene, answers: { sessions: SPREAD_SESSIONS, ...scene.responses } }))

@@ -196,7 +196,7 @@ export interface DashboardScene {
 }
 
 /** Responds to the requests of the administrator pages with the data of this scene. */
-export async function answerDashboard(page: Page, scene: DashboardScene): Promise<void> {
+export async function mockDashboard(page: Page, scene: DashboardScene): Promise<void> {
   const { many = true, series = 'some', history = someHistory(14), notices = [] } = scene
   const { projects = [], unavailable = false, lost = false } = scene
   await page.route(/\/api\/v1\/dashboard/, (route) => {

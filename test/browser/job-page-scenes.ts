@@ -21,19 +21,19 @@ const busy = {
 
 /** Scenes of the job and schedule pages, with their menus and dialogs. */
 export const JOB_SCENES: readonly Scene[] = [
-  { name: 'jobs-empty', path: '/jobs', answers: { ...base, jobs: [] }, heading: /first job/ },
+  { name: 'jobs-empty', path: '/jobs', responses: { ...base, jobs: [] }, heading: /first job/ },
   {
     name: 'jobs-many',
     path: '/jobs',
-    answers: { ...busy, jobs: manyJobs(60) },
+    responses: { ...busy, jobs: manyJobs(60) },
     heading: 'Jobs',
   },
-  { name: 'jobs-filtered', path: '/jobs?state=failed&q=fit', answers: busy, heading: 'Jobs' },
-  { name: 'jobs-no-match', path: '/jobs?q=nonesuch', answers: busy, heading: 'No job matches' },
+  { name: 'jobs-filtered', path: '/jobs?state=failed&q=fit', responses: busy, heading: 'Jobs' },
+  { name: 'jobs-no-match', path: '/jobs?q=nonesuch', responses: busy, heading: 'No job matches' },
   {
     name: 'jobs-menu',
     path: '/jobs',
-    answers: busy,
+    responses: busy,
     heading: 'Jobs',
     show: async (page) => {
       await page.getByRole('button', { name: 'More actions for' }).first().click()
@@ -43,7 +43,7 @@ export const JOB_SCENES: readonly Scene[] = [
   {
     name: 'jobs-bulk',
     path: '/jobs',
-    answers: busy,
+    responses: busy,
     heading: /^Stop \d/,
     show: async (page) => {
       await page.getByRole('checkbox', { name: 'Select all shown' }).check()
@@ -51,11 +51,11 @@ export const JOB_SCENES: readonly Scene[] = [
       await page.getByRole('dialog').waitFor()
     },
   },
-  { name: 'new-job', path: '/jobs', answers: busy, heading: 'New job', show: openNewJob },
+  { name: 'new-job', path: '/jobs', responses: busy, heading: 'New job', show: openNewJob },
   {
     name: 'new-job-filled',
     path: '/jobs',
-    answers: busy,
+    responses: busy,
     heading: 'New job',
     show: async (page) => {
       await openNewJob(page)
@@ -76,7 +76,7 @@ export const JOB_SCENES: readonly Scene[] = [
   {
     name: 'new-job-wrong',
     path: '/jobs',
-    answers: { ...busy, refused: 'args.0: too long; webhook: must not be a private address.' },
+    responses: { ...busy, refused: 'args.0: too long; webhook: must not be a private address.' },
     heading: 'New job',
     show: async (page) => {
       await openNewJob(page)
@@ -88,7 +88,7 @@ export const JOB_SCENES: readonly Scene[] = [
   {
     name: 'new-job-no-folder',
     path: '/jobs',
-    answers: { ...busy, folders: [] },
+    responses: { ...busy, folders: [] },
     heading: 'New job',
     show: async (page) => {
       await page.keyboard.press('n')
@@ -98,7 +98,7 @@ export const JOB_SCENES: readonly Scene[] = [
   {
     name: 'run-with-changes',
     path: '/jobs?again=like',
-    answers: {
+    responses: {
       ...busy,
       jobs: [
         jobView('like', {
@@ -113,14 +113,14 @@ export const JOB_SCENES: readonly Scene[] = [
   {
     name: 'schedules-empty',
     path: '/schedules',
-    answers: { ...many, schedules: [] },
+    responses: { ...many, schedules: [] },
     heading: /on a schedule/,
   },
-  { name: 'schedules', path: '/schedules', answers: many, heading: 'Schedules' },
+  { name: 'schedules', path: '/schedules', responses: many, heading: 'Schedules' },
   {
     name: 'schedule-edit',
     path: '/schedules',
-    answers: many,
+    responses: many,
     heading: 'Edit hourly import',
     show: async (page) => {
       await page.getByRole('button', { name: 'More actions for hourly import' }).click()
@@ -131,7 +131,7 @@ export const JOB_SCENES: readonly Scene[] = [
   {
     name: 'schedule-delete',
     path: '/schedules',
-    answers: many,
+    responses: many,
     heading: 'Delete the schedule monthly bill?',
     show: async (page) => {
       await page.getByRole('button', { name: 'More actions for monthly bill' }).click()

@@ -8,7 +8,7 @@ import { clusterChoice } from '../fixtures/sessions/cluster-choice.ts'
 import { json, refuse } from './answers.ts'
 
 /** Data that replaces the real API responses about jobs. */
-export interface JobAnswers {
+export interface MockJobResponses {
   jobs?: readonly JobView[]
   schedules?: readonly ScheduleView[]
   choices?: Partial<JobChoices>
@@ -180,8 +180,8 @@ export function someFolders(): readonly FolderView[] {
 }
 
 /** Responds to the page's requests about jobs with this data. All other requests go to the server. */
-export async function answerJobs(page: Page, answers: JobAnswers): Promise<void> {
-  const { jobs, schedules, choices, folders, refused } = answers
+export async function mockJobs(page: Page, responses: MockJobResponses): Promise<void> {
+  const { jobs, schedules, choices, folders, refused } = responses
   if (choices !== undefined) {
     const none = { used: 0, most: null }
     const all: JobChoices = {

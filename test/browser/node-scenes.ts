@@ -80,7 +80,7 @@ export function nodeSessions(): readonly NodeSessionJson[] {
  * Responds to the page's requests about nodes with these nodes. They can be drained and, unless their state is
  * `failed`, removed.
  */
-export async function answerNodes(
+export async function mockNodes(
   page: Page,
   given: readonly NodeJson[] | 'unavailable',
   held: readonly NodeSessionJson[],

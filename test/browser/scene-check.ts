@@ -2,7 +2,7 @@ import type { Page } from 'playwright-core'
 import type { Test } from 'tap'
 import { axeViolations, overflowOf, type RuleSet } from '../fixtures/clients/axe.ts'
 import type { TestBrowser } from '../fixtures/browser.ts'
-import { answerWith, type Answers } from './scenes.ts'
+import { mockResponses, type MockResponses } from './scenes.ts'
 import { sharedBrowser } from './shared-browser.ts'
 
 const LARGE = { width: 1280, height: 800 }
@@ -12,7 +12,7 @@ const SMALL = { width: 320, height: 800 }
 export interface Scene {
   readonly name: string
   readonly path: string
-  readonly answers?: Answers
+  readonly responses?: MockResponses
   readonly show?: (page: Page) => Promise<void>
   /** The name of a heading or dialog that is visible when the scene is complete. */
   readonly heading: string | RegExp
@@ -48,7 +48,7 @@ export async function checkScenes(
   for (const scene of scenes) {
     await t.test(scene.name, async (t) => {
       const { page, address, screenshot } = await sharedBrowser(t)
-      await answerWith(page, scene.answers ?? {})
+      await mockResponses(page, scene.responses ?? {})
       await page.goto(address + scene.path)
       await page.getByRole('heading').first().waitFor()
       await scene.show?.(page)

@@ -1,17 +1,17 @@
 import type { Page } from 'playwright-core'
 import type { NodeJson, NodeSessionJson } from '../../src/api/nodes/node-json.ts'
 import { AtelierError, type ErrorCode } from '../../src/errors.ts'
-import { errorAnswer } from '../../src/gateway/proxy/error-answers.ts'
+import { errorResponse } from '../../src/gateway/proxy/error-answers.ts'
 import { SESSION_STATES } from '../../src/sessions/session.ts'
 import { IDE_NAMES } from '../../src/config/ide-names.ts'
 import type { SessionView } from '../../src/web/api/session-view.ts'
 import type { TokenView } from '../../src/web/tokens/token-view.ts'
 import { json, refuse } from './answers.ts'
-import { answerJobs, type JobAnswers } from './job-scenes.ts'
-import { answerNodes } from './node-scenes.ts'
+import { mockJobs, type MockJobResponses } from './job-scenes.ts'
+import { mockNodes } from './node-scenes.ts'
 
 /** Data that replaces the real API responses. */
-export interface Answers extends JobAnswers {
+export interface MockResponses extends MockJobResponses {
   sessions?: readonly SessionView[]
   tokens?: readonly TokenView[]
   /** True if no user is signed in. */
@@ -117,15 +117,15 @@ export function someTokens(): readonly TokenView[] {
 }
 
 /** Responds to the page's requests with this data. All other requests go to the server. */
-export async function answerWith(page: Page, answers: Answers): Promise<void> {
-  const { sessions, tokens, nodes, nodeSessions: held = [], failing = [] } = answers
-  await answers.more?.(page)
+export async function mockResponses(page: Page, responses: MockResponses): Promise<void> {
+  const { sessions, tokens, nodes, nodeSessions: held = [], failing = [] } = responses
+  await responses.more?.(page)
   await page.route('**/api/v1/me', (route) =>
-    answers.signedOut
+    responses.signedOut
       ? refuse(route, 'NOT_SIGNED_IN')
       : json(route, 200, {
           user: 'alice',
-          role: answers.isUser ? 'user' : 'administrator',
+          role: responses.isUser ? 'user' : 'administrator',
           host: 'node-1',
           version: '1.4.1-20260102030405.g17db7533',
           signIn: { method: 'link', signInUrl: null, signOutUrl: null, linkCommand: '' },
@@ -143,8 +143,8 @@ export async function answerWith(page: Page, answers: Answers): Promise<void> {
       })
     })
   }
-  if (nodes !== undefined) await answerNodes(page, nodes, held)
-  await answerJobs(page, answers)
+  if (nodes !== undefined) await mockNodes(page, nodes, held)
+  await mockJobs(page, responses)
   if (sessions === undefined) return
   await page.route(/\/api\/v1\/sessions(\?|$)/, (route) =>
     json(route, 200, { items: sessions, next: null }),
@@ -174,7 +174,7 @@ export async function answerWith(page: Page, answers: Answers): Promise<void> {
   await page.route(/\/s\/broken/, (route) => {
     const code = new URL(route.request().url()).searchParams.get('code') as ErrorCode
     const request = { method: 'GET', url: '/s/x/', headers: { accept: 'text/html' } }
-    const { status, headers, body } = errorAnswer(new AtelierError(code), request)
+    const { status, headers, body } = errorResponse(new AtelierError(code), request)
     return route.fulfill({ status, headers: headers as Record<string, string>, body })
   })
 }

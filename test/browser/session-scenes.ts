@@ -38,31 +38,31 @@ export const SESSION_SCENES: readonly Scene[] = (
     {
       name: 'sign-in',
       path: '/sign-in',
-      answers: { signedOut: true },
+      responses: { signedOut: true },
       heading: 'Sign in to Atelier',
     },
     {
       name: 'sign-in-proxied',
       path: '/sign-in',
-      answers: { signedOut: true, more: answerProxied },
+      responses: { signedOut: true, more: answerProxied },
       heading: 'Sign in to Atelier',
       show: (page) => page.getByRole('link', { name: 'Go to the sign-in page' }).waitFor(),
     },
     {
       name: 'cluster-for-users',
       path: '/cluster',
-      answers: { isUser: true },
+      responses: { isUser: true },
       heading: 'This page is for administrators',
     },
-    { name: 'home-empty', path: '/', answers: { sessions: [] }, heading: /first session/ },
-    { name: 'home-few', path: '/', answers: { sessions: manySessions(4) }, ...heading },
-    { name: 'home-many', path: '/', answers: { sessions: manySessions(14) }, ...heading },
-    { name: 'home-sorted', path: '/?sort=-cpu&state=running', answers: many, ...heading },
-    { name: 'home-no-match', path: '/?q=nonesuch', answers: many, heading: 'No session matches' },
+    { name: 'home-empty', path: '/', responses: { sessions: [] }, heading: /first session/ },
+    { name: 'home-few', path: '/', responses: { sessions: manySessions(4) }, ...heading },
+    { name: 'home-many', path: '/', responses: { sessions: manySessions(14) }, ...heading },
+    { name: 'home-sorted', path: '/?sort=-cpu&state=running', responses: many, ...heading },
+    { name: 'home-no-match', path: '/?q=nonesuch', responses: many, heading: 'No session matches' },
     {
       name: 'user-menu',
       path: '/',
-      answers: many,
+      responses: many,
       heading: 'Sessions',
       show: async (page) => {
         await page.getByRole('button', { name: /: menu$/ }).click()
@@ -72,7 +72,7 @@ export const SESSION_SCENES: readonly Scene[] = (
     {
       name: 'row-menu',
       path: '/',
-      answers: many,
+      responses: many,
       heading: 'Sessions',
       show: async (page) => {
         await page.getByRole('button', { name: 'More actions for analysis 0' }).click()
@@ -82,7 +82,7 @@ export const SESSION_SCENES: readonly Scene[] = (
     {
       name: 'new-session',
       path: '/',
-      answers: many,
+      responses: many,
       heading: 'New session',
       show: async (page) => {
         await page.keyboard.press('n')
@@ -93,7 +93,7 @@ export const SESSION_SCENES: readonly Scene[] = (
     {
       name: 'new-session-elsewhere',
       path: '/',
-      answers: { ...many, more: answerClusters },
+      responses: { ...many, more: answerClusters },
       heading: 'New session',
       show: async (page) => {
         await page.keyboard.press('n')
@@ -107,18 +107,18 @@ export const SESSION_SCENES: readonly Scene[] = (
         await dialog.getByText('gpu allows at most 64 processors.').waitFor()
       },
     },
-    { name: 'home-elsewhere', path: '/', answers: { sessions: ELSEWHERE }, ...heading },
+    { name: 'home-elsewhere', path: '/', responses: { sessions: ELSEWHERE }, ...heading },
     {
       name: 'start-waiting',
       path: '/sessions/waiting',
-      answers: { sessions: ELSEWHERE },
+      responses: { sessions: ELSEWHERE },
       heading: 'Starting training',
     },
-    { name: 'bulk-question', path: '/', answers: many, heading: /^Stop \d/, show: askToStop },
+    { name: 'bulk-question', path: '/', responses: many, heading: /^Stop \d/, show: askToStop },
     {
       name: 'bulk-failed',
       path: '/',
-      answers: many,
+      responses: many,
       heading: /^Stopping/,
       show: async (page) => {
         await askToStop(page)
@@ -129,16 +129,16 @@ export const SESSION_SCENES: readonly Scene[] = (
     {
       name: 'shortcuts',
       path: '/',
-      answers: many,
+      responses: many,
       heading: 'Keyboard shortcuts',
       show: (page) => page.keyboard.press('?'),
     },
-    { name: 'tokens-empty', path: '/tokens', answers: { tokens: [] }, heading: /no tokens/ },
-    { name: 'tokens', path: '/tokens', answers: { tokens: someTokens() }, heading: 'API tokens' },
+    { name: 'tokens-empty', path: '/tokens', responses: { tokens: [] }, heading: /no tokens/ },
+    { name: 'tokens', path: '/tokens', responses: { tokens: someTokens() }, heading: 'API tokens' },
     {
       name: 'new-token',
       path: '/tokens',
-      answers: { tokens: someTokens() },
+      responses: { tokens: someTokens() },
       heading: 'New token',
       show: async (page) => {
         await page.getByRole('button', { name: 'New token' }).click()
@@ -149,7 +149,7 @@ export const SESSION_SCENES: readonly Scene[] = (
     {
       name: 'token-created',
       path: '/tokens',
-      answers: { tokens: someTokens() },
+      responses: { tokens: someTokens() },
       heading: 'Token nightly',
       show: async (page) => {
         await page.getByRole('button', { name: 'New token' }).click()
@@ -180,7 +180,7 @@ export const SESSION_SCENES: readonly Scene[] = (
       heading: 'This session does not exist or is not yours.',
     },
   ] satisfies readonly Scene[]
-).map((scene: Scene) => ({ ...scene, answers: { sessions: STATES, ...scene.answers } }))
+).map((scene: Scene) => ({ ...scene, answers: { sessions: STATES, ...scene.responses } }))
 
 /** Offers the Slurm cluster `Slurm` beside the local one, with free choice of resources. */
 async function answerClusters(page: Page): Promise<void> {

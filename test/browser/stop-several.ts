@@ -1,7 +1,7 @@
 import type { Test } from 'tap'
 import { isFinal } from '../../src/sessions/session.ts'
 import { until } from '../fixtures/until.ts'
-import { answerWith, manySessions } from './scenes.ts'
+import { mockResponses, manySessions } from './scenes.ts'
 import { sharedBrowser } from './shared-browser.ts'
 
 /** Shows `count` sessions on the home page, searches them, and selects some of them to stop them together. */
@@ -9,7 +9,7 @@ export async function stopSeveral(t: Test, count: number): Promise<void> {
   const { page, address } = await sharedBrowser(t)
   const sessions = manySessions(count)
   const running = sessions.filter(({ state }) => !isFinal(state))
-  await answerWith(page, { sessions, failing: ['many1'] })
+  await mockResponses(page, { sessions, failing: ['many1'] })
   await page.goto(`${address}/?state=running`)
   await page.getByText(`${running.length} of ${count} sessions`).waitFor()
   await page.keyboard.press('/')

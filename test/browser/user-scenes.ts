@@ -30,7 +30,7 @@ export function manyUsers(): readonly UserJson[] {
 }
 
 /** Responds to the requests of the pages Users and Usage with the data of `manyUsers`. */
-export async function answerUsers(page: Page): Promise<void> {
+export async function mockUsers(page: Page): Promise<void> {
   const users = manyUsers()
   await page.route(/\/api\/v1\/users\?/, (route) => {
     const isFirst = new URL(route.request().url()).searchParams.get('after') === ''

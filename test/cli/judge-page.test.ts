@@ -1,7 +1,7 @@
 import t from 'tap'
-import { judgePage, type PageAnswer } from '../../src/cli/app-check/judge-page.ts'
+import { judgePage, type PageResponse } from '../../src/cli/app-check/judge-page.ts'
 
-async function judge(pages: Record<string, Partial<PageAnswer>>, webSocket?: string) {
+async function judge(pages: Record<string, Partial<PageResponse>>, webSocket?: string) {
   const get = async (path: string) => {
     if (!path.startsWith('/s/i/')) throw new Error(`${path} is outside of the session.`)
     return { status: path in pages ? 200 : 404, location: null, text: '', ...pages[path] }

@@ -133,7 +133,7 @@ export class FakeCluster {
         const isStalled = [from, server?.local.address ?? ''].some((end) =>
           network.stalled.has(end),
         )
-        const answer = isStalled ? undefined : server?.answerProbe(probe)
+        const answer = isStalled ? undefined : server?.respondToProbe(probe)
         if (answer === undefined) throw new Error(`${url} does not answer`)
         return answer
       },

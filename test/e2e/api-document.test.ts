@@ -2,7 +2,7 @@ import { generateKeyPairSync } from 'node:crypto'
 import { chmodSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import type { SessionAnswer } from '../fixtures/api.ts'
+import type { SessionResponse } from '../fixtures/api.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
 import { withBuiltInDatabase } from '../fixtures/postgres/built-in-database.ts'
 import { TestCli } from '../fixtures/cli.ts'
@@ -11,7 +11,7 @@ import {
   PYTHON_WITH_KERNEL,
   startDocumentedAtelier,
 } from '../fixtures/documented-atelier.ts'
-import { send, type RawAnswer } from '../fixtures/clients/raw-request.ts'
+import { send, type RawResponse } from '../fixtures/clients/raw-request.ts'
 import { until } from '../fixtures/until.ts'
 
 const A_NODE_THAT_ENDED = `
@@ -37,7 +37,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
   const call = async (
     operationId: string,
     { id = '', name = '', query = '', body, headers = {}, enough }: Call = {},
-  ): Promise<RawAnswer> => {
+  ): Promise<RawResponse> => {
     const located = all.find(({ operation }) => operation.operationId === operationId)
     if (located === undefined) throw new Error(`${operationId} is not in the document`)
     const request = {
@@ -55,9 +55,9 @@ t.test('the API matches its OpenAPI document', async (t) => {
     t.strictSame(contract.problems(located, answer), [], `${operationId}: ${answer.status}`)
     return answer
   }
-  const start = async (headers = {}): Promise<SessionAnswer> => {
+  const start = async (headers = {}): Promise<SessionResponse> => {
     const { text } = await call('startSession', { body: { ide: 'jupyterlab' }, headers })
-    return JSON.parse(text) as SessionAnswer
+    return JSON.parse(text) as SessionResponse
   }
   const signInBy = async (link: string): Promise<{ cookie: string }> => {
     const { headers } = await call('signIn', { body: { token: new URL(link).hash.slice(1) } })

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { execa } from 'execa'
 import t from 'tap'
 import { makeAccount } from '../fixtures/identity/accounts.ts'
-import { ApiUser, type SessionAnswer, signIn as signInByLink } from '../fixtures/api.ts'
+import { ApiUser, type SessionResponse, signIn as signInByLink } from '../fixtures/api.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
 import { startTestCluster } from '../fixtures/cluster.ts'
 import {
@@ -122,7 +122,7 @@ t.test('users sign in at an identity provider', async (t) => {
     const other = await signIn(provider, one, 'cloud')
     t.match(other.result, { status: 204 }, 'the claims are enough to sign in')
     const cloud = new ApiUser({ address: one, cookie: other.browser.cookie })
-    const { body } = await cloud.request<SessionAnswer>('POST', '/api/v1/sessions', {
+    const { body } = await cloud.request<SessionResponse>('POST', '/api/v1/sessions', {
       ide: 'jupyterlab',
     })
     const failed = await cloud.untilState(body.id, 'Failed')

@@ -5,7 +5,7 @@ import t from 'tap'
 import { makeAccount } from '../fixtures/identity/accounts.ts'
 import type { SignInPrompt } from '../../src/api/sign-in/sign-in-prompt.ts'
 import { SignInLinks } from '../../src/database/stores/auth/sign-in-links.ts'
-import { ApiUser, type SessionAnswer, signIn } from '../fixtures/api.ts'
+import { ApiUser, type SessionResponse, signIn } from '../fixtures/api.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
 import { auditEntries } from '../fixtures/audit.ts'
 import { startTestCluster } from '../fixtures/cluster.ts'
@@ -20,7 +20,7 @@ const newGroup = () => `t-${newName()}`
 const PASSWORD = '/api/v1/sign-in/password'
 const PROXIED = '/api/v1/sign-in/proxied'
 interface List {
-  readonly items: readonly (SessionAnswer & { readonly user: string })[]
+  readonly items: readonly (SessionResponse & { readonly user: string })[]
 }
 
 t.test('users sign in with user name and password', async (t) => {

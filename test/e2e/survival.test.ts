@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import t from 'tap'
-import { signIn, type ApiUser, type SessionAnswer } from '../fixtures/api.ts'
+import { signIn, type ApiUser, type SessionResponse } from '../fixtures/api.ts'
 import { jobProcesses, startTestAtelier, type ProcessName } from '../fixtures/atelier.ts'
 import { openKernel, startKernel, type Kernel } from '../fixtures/sessions/kernel.ts'
 import { until } from '../fixtures/until.ts'
@@ -92,7 +92,7 @@ async function compute(kernel: Kernel, tag: string): Promise<void> {
 
 async function finish(
   user: ApiUser,
-  { url }: SessionAnswer,
+  { url }: SessionResponse,
   kernel: Kernel,
   tag: string,
 ): Promise<string> {
@@ -106,7 +106,7 @@ async function finish(
 }
 
 /** Waits until the session responds through Atelier. */
-function untilServing(user: ApiUser, { url }: SessionAnswer): Promise<true> {
+function untilServing(user: ApiUser, { url }: SessionResponse): Promise<true> {
   return until(() =>
     user.fetch(`${url}api/status`).then(
       ({ status }) => status === 200,

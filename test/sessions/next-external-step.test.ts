@@ -1,7 +1,7 @@
 import t from 'tap'
 import type { Job } from '../../src/launcher/service/job.ts'
 import {
-  type AgentAnswer,
+  type AgentResponse,
   nextExternalStep,
   PATIENCE_MS,
 } from '../../src/sessions/external/next-external-step.ts'
@@ -28,7 +28,7 @@ const cases: [
   title: string,
   changes: Partial<Session>,
   job: Job | undefined,
-  agent: AgentAnswer | undefined,
+  agent: AgentResponse | undefined,
   expected: object,
 ][] = [
   [
@@ -177,11 +177,11 @@ t.test('a session says why its job waits, until it runs', async (t) => {
 t.test('a session is suspended while both its cluster and its silent agent say so', async (t) => {
   const paused = job({ status: 'Suspended' })
   const suspended = { reason: 'Suspended.', reasonCode: 'suspended' } as const
-  const next = (changes: Partial<Session>, found: Job, answer: AgentAnswer['answer']) =>
+  const next = (changes: Partial<Session>, found: Job, response: AgentResponse['answer']) =>
     nextExternalStep(
       session({ ...open, ...changes }),
       found,
-      { answer, ...forLong },
+      { answer: response, ...forLong },
       { do: 'nothing' },
     )
   const resumed = { do: 'set', state: 'Active', reason: null }

@@ -204,7 +204,7 @@ t.test('rejects with NO_NODE if the named node does not respond', async (t) => {
     members: () => [member('silent'), member('idle')],
     sessions: () => [],
     strategy: 'sessions',
-    answers: async ({ name }) => name !== 'silent',
+    isReachable: async ({ name }) => name !== 'silent',
     log: silent,
   })
   const never = () => Promise.reject(new Error('the session was placed'))
@@ -330,7 +330,7 @@ t.test('skips a node that does not respond, even if it is still a member', async
       members: () => members,
       sessions: () => [held('n2')],
       strategy: 'sessions',
-      answers: async ({ name }) => {
+      isReachable: async ({ name }) => {
         asked.push(name)
         return !dead.includes(name)
       },

@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises'
 import t, { type Test } from 'tap'
 import { AtelierError } from '../../src/errors.ts'
 import { HelperUnavailable } from '../../src/sessions/helper/helper-error.ts'
-import { noAnswerSentence } from '../../src/sessions/lost-sentences.ts'
+import { noResponseSentence } from '../../src/sessions/lost-sentences.ts'
 import { reconcilerOf } from '../../src/sessions/reconcile-sessions.ts'
 import type { Session } from '../../src/sessions/session.ts'
 import { session } from '../fixtures/sessions/session.ts'
@@ -80,7 +80,7 @@ t.test('a start fails for good unless a service is unavailable', async (t) => {
   clockOf(t)
   const helper = new HelperUnavailable({ cluster: 'pods', isPending: true, status: '' })
   for (const [error, state, reason] of [
-    [new AtelierError('LAUNCHER_UNAVAILABLE'), 'Starting', noAnswerSentence('pods')],
+    [new AtelierError('LAUNCHER_UNAVAILABLE'), 'Starting', noResponseSentence('pods')],
     [helper, 'Starting', helper.message],
     [new AtelierError('DATABASE_UNAVAILABLE'), 'Starting', null],
     [new AtelierError('BAD_REQUEST', 'No such queue.'), 'Failed', 'No such queue.'],
@@ -110,7 +110,7 @@ t.test('without the Launcher, only sessions that wait for it change, and only on
   const { jobs, store, row, run } = reconcilerWith([session(), ...others])
   jobs.list = () => Promise.reject(new AtelierError('LAUNCHER_UNAVAILABLE'))
   for (const _ of [1, 2]) await t.rejects(run(), { code: 'LAUNCHER_UNAVAILABLE' })
-  t.match(row(), { state: 'Starting', reason: noAnswerSentence(null), version: 2 })
+  t.match(row(), { state: 'Starting', reason: noResponseSentence(null), version: 2 })
   t.strictSame([...store.rows.values()].slice(1), others)
 })
 

@@ -12,18 +12,18 @@ const served = (port: number, listener = 'a'): JobPort => ({
   listener,
 })
 
-/** A fake host. Its port scans end when the test calls `answer`. */
+/** A fake host. Its port scans end when the test calls `respond`. */
 class Host {
   readonly requested: string[] = []
-  readonly #answers: ((ports: readonly JobPort[]) => void)[] = []
+  readonly #responses: ((ports: readonly JobPort[]) => void)[] = []
 
   ports(jobId: string): Promise<readonly JobPort[]> {
     this.requested.push(jobId)
-    return new Promise((resolve) => this.#answers.push(resolve))
+    return new Promise((resolve) => this.#responses.push(resolve))
   }
 
-  answer(...ports: JobPort[]): void {
-    this.#answers.shift()?.(ports)
+  respond(...ports: JobPort[]): void {
+    this.#responses.shift()?.(ports)
   }
 }
 
@@ -33,10 +33,10 @@ t.test('concurrent calls share a port scan that begins after the calls', async (
   const first = ports.list(one)
   const others = [ports.list(one), ports.list(one), ports.stillServes(one, served(80, 'b'))]
   t.equal(host.requested.length, 1)
-  host.answer(served(80, 'a'))
+  host.respond(served(80, 'a'))
   t.same(await first, [served(80, 'a')])
   await until(() => host.requested.length === 2)
-  host.answer(served(80, 'b'))
+  host.respond(served(80, 'b'))
   t.same(await Promise.all(others), [[served(80, 'b')], [served(80, 'b')], true])
   t.equal(host.requested.length, 2)
 })
@@ -47,19 +47,19 @@ t.test(
     const host = new Host()
     const ports = new SessionPorts({ launcher: host })
     const finding = ports.find(one, 80)
-    host.answer(served(80))
+    host.respond(served(80))
     await finding
     t.same(await ports.find(one, 80), [served(80)])
     t.equal(host.requested.length, 1)
     const again = ports.find({ ...one, jobId: 'job-2' }, 80)
     await until(() => host.requested.length === 2)
-    host.answer()
+    host.respond()
     await t.rejects(again, { code: 'PORT_NOT_SERVED' })
     t.same(host.requested, ['job-1', 'job-2'])
     ports.forget(one.id)
     const anew = ports.find(one, 80)
     t.equal(host.requested.length, 3)
-    host.answer(served(80))
+    host.respond(served(80))
     await anew
   },
 )
@@ -68,7 +68,7 @@ t.test('the next scan finds an app that started just after a scan', async (t) =>
   const host = new Host()
   const ports = new SessionPorts({ launcher: host })
   const early = ports.find(one, 80)
-  host.answer()
+  host.respond()
   await t.rejects(early, { code: 'PORT_NOT_SERVED' })
   const waiting = [ports.find(one, 80), ports.find(one, 80), ports.find(one, 80)]
   t.equal(host.requested.length, 1, 'the next scan does not start immediately')
@@ -76,7 +76,7 @@ t.test('the next scan finds an app that started just after a scan', async (t) =>
   let done = false
   const found = Promise.all(waiting).finally(() => (done = true))
   await until(() => {
-    host.answer(served(80))
+    host.respond(served(80))
     return done
   })
   t.same(await found, [[served(80)], [served(80)], [served(80)]])
@@ -93,7 +93,7 @@ t.test('a port counts as changed if another socket listens on it', async (t) => 
     [served(81, 'a'), false],
   ] as const) {
     const asking = ports.stillServes(one, served(80, 'a'))
-    host.answer(now)
+    host.respond(now)
     t.equal(await asking, still)
   }
 })

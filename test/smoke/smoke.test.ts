@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto'
 import type { Page } from 'playwright-core'
 import t, { type Test } from 'tap'
 import { isThere, openTerminal } from '../browser/vscode-terminal.ts'
-import type { SessionAnswer } from '../fixtures/api.ts'
+import type { SessionResponse } from '../fixtures/api.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
 import { openBrowser } from '../fixtures/browser.ts'
 import { untilAllSeeAll, untilSeen } from '../fixtures/clients/cluster-view.ts'
@@ -41,7 +41,7 @@ const start = async (t: Test, ide: string) => {
 }
 
 /** Creates a notebook, opens it below `view`, and starts to edit its first cell. */
-async function openNotebook(t: Test, page: Page, { url }: SessionAnswer, view: string) {
+async function openNotebook(t: Test, page: Page, { url }: SessionResponse, view: string) {
   const name = `${randomUUID()}.ipynb`
   const path = `${url}api/contents/${name}`
   await user.request('PUT', path, { type: 'notebook', content: NOTEBOOK })

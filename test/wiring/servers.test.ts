@@ -31,7 +31,7 @@ t.test('measures responses on the port for browsers and on the port for nodes', 
   })
   const seen: number[] = []
   const times = { add: (_plane: string, _hop: string, status: number) => void seen.push(status) }
-  servers.measureAnswers(times)
+  servers.measureResponses(times)
   servers.connect(
     (_request, response) => void response.writeHead(204).end(),
     { handle: () => undefined, upgrade: () => undefined },

@@ -15,7 +15,7 @@ export interface AuditDeps {
 
 const SORT = '-number'
 
-const entryAnswer = z
+const entryResponse = z
   .object({
     number: z.int().describe('The place in the log, from 1 and without gaps.'),
     id: z.string(),
@@ -55,7 +55,7 @@ const listAudit = {
     limit: queryInteger(1, 200, 50).describe('Maximum number of items.'),
     cursor: z.string().max(500).optional().describe('The `next` value of the previous page.'),
   },
-  answers: { 200: pageOf(entryAnswer) },
+  responses: { 200: pageOf(entryResponse) },
 } as const
 
 const exportAudit = {
@@ -67,7 +67,7 @@ const exportAudit = {
   administrators: true,
   audited: true,
   query: { ...filter, format: z.enum(['jsonl', 'csv']).default('jsonl') },
-  answers: {
+  responses: {
     200: {
       description: 'All selected entries.',
       headers: { 'Content-Disposition': 'The file name.' },

@@ -4,8 +4,8 @@ import { WORK_KINDS } from '../../database/history/history-entry.ts'
 import type { RunningTotals, RunningWork } from '../../database/history/running-work.ts'
 import { numberOrNull, textOrNull, time } from '../answer-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
-import { gpuAnswer } from '../nodes/gpus.ts'
-import { nodeAnswer } from '../nodes/node-json.ts'
+import { gpuResponse } from '../nodes/gpus.ts'
+import { nodeResponse } from '../nodes/node-json.ts'
 
 const totals = {
   sessions: z.int().describe('Sessions that have not ended.'),
@@ -16,7 +16,7 @@ const totals = {
 }
 
 /** Current sessions, jobs and nodes of the cluster. */
-export const dashboardAnswer = z
+export const dashboardResponse = z
   .object({
     at: time,
     totals: z.object({
@@ -29,7 +29,7 @@ export const dashboardAnswer = z
     memoryHolders: z
       .array(z.object({ user: z.string(), ...totals }))
       .describe('The five users with the most memory, highest first.'),
-    nodes: z.array(nodeAnswer),
+    nodes: z.array(nodeResponse),
     capacity: z
       .array(
         z.object({
@@ -43,7 +43,7 @@ export const dashboardAnswer = z
       .describe(
         'What the server of each online node has, and what sessions and jobs use there. Empty if the default Launcher cluster is external, and no work runs on the nodes.',
       ),
-    gpus: z.array(gpuAnswer).describe('The GPUs that the online nodes assign.'),
+    gpus: z.array(gpuResponse).describe('The GPUs that the online nodes assign.'),
     gpuProblems: z.array(
       z.object({
         node: z.string(),
@@ -55,7 +55,7 @@ export const dashboardAnswer = z
   .meta({ id: 'Dashboard', description: 'Current sessions, jobs and nodes of the cluster.' })
 
 /** A session or job that has not ended, of any user. */
-export const runningAnswer = z
+export const runningResponse = z
   .object({
     kind: z.enum(WORK_KINDS),
     id: z.string(),
@@ -74,7 +74,7 @@ export const runningAnswer = z
 const figures = Object.fromEntries(SAMPLE_FIGURES.map((figure) => [figure, z.number()]))
 
 /** Cluster usage over time, for charts. */
-export const seriesAnswer = z
+export const seriesResponse = z
   .object({
     from: time,
     to: time,
@@ -85,18 +85,18 @@ export const seriesAnswer = z
   })
   .meta({ id: 'DashboardSeries', description: 'Cluster usage over time, for charts.' })
 
-export type DashboardJson = DeepReadonly<z.input<typeof dashboardAnswer>>
+export type DashboardJson = DeepReadonly<z.input<typeof dashboardResponse>>
 
-export type RunningJson = DeepReadonly<z.input<typeof runningAnswer>>
+export type RunningJson = DeepReadonly<z.input<typeof runningResponse>>
 
 /** One interval of a series in the API. */
 export type SampleJson = Omit<ClusterSample, 'at'> & { readonly at: string }
 
-export type SeriesJson = Omit<DeepReadonly<z.input<typeof seriesAnswer>>, 'items'> & {
+export type SeriesJson = Omit<DeepReadonly<z.input<typeof seriesResponse>>, 'items'> & {
   readonly items: readonly SampleJson[]
 }
 
-/** Converts a session or job to `runningAnswer`. */
+/** Converts a session or job to `runningResponse`. */
 export function runningJson({ createdAt, startedAt, ...reported }: RunningWork): RunningJson {
   return {
     ...reported,

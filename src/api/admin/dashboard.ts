@@ -6,10 +6,10 @@ import type { Nodes } from '../../nodes/nodes.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
 import {
-  dashboardAnswer,
-  runningAnswer,
+  dashboardResponse,
+  runningResponse,
   runningJson,
-  seriesAnswer,
+  seriesResponse,
   totalsJson,
   type SampleJson,
 } from './dashboard-json.ts'
@@ -37,7 +37,9 @@ const getDashboard = {
   method: 'get',
   path: '/dashboard',
   summary: 'Current users, nodes and totals of the cluster',
-  answers: { 200: { description: 'The current state in the database.', body: dashboardAnswer } },
+  responses: {
+    200: { description: 'The current state in the database.', body: dashboardResponse },
+  },
 } as const
 
 const listWork = {
@@ -51,10 +53,10 @@ const listWork = {
     user: z.string().min(1).max(256).optional().describe('Filter by user.'),
     limit: queryInteger(1, 1000, 200).describe('Maximum number of items.'),
   },
-  answers: {
+  responses: {
     200: {
       description: 'The newest items. `more` is true if there are others.',
-      body: z.object({ items: z.array(runningAnswer), more: z.boolean() }),
+      body: z.object({ items: z.array(runningResponse), more: z.boolean() }),
     },
   },
 } as const
@@ -72,7 +74,9 @@ const getSeries = {
       'Length of each interval in seconds.',
     ),
   },
-  answers: { 200: { description: 'One point per interval that has samples.', body: seriesAnswer } },
+  responses: {
+    200: { description: 'One point per interval that has samples.', body: seriesResponse },
+  },
 } as const
 
 /** Routes for current and past cluster usage, for administrators. */

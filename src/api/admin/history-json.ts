@@ -12,7 +12,7 @@ import { ideName } from '../sessions/ide-name.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 
 /** A session or job that has ended. */
-export const historyAnswer = z
+export const historyResponse = z
   .object({
     kind: z.enum(WORK_KINDS),
     id: z.string().describe('The id of the session or job.'),
@@ -50,7 +50,7 @@ const kindUse = z.object({
 })
 
 /** A user's resource use in a period. */
-export const useAnswer = z
+export const useResponse = z
   .object({
     from: time,
     to: time,
@@ -59,9 +59,9 @@ export const useAnswer = z
   })
   .meta({ id: 'Use', description: "A user's resource use in a period." })
 
-export type HistoryJson = DeepReadonly<z.input<typeof historyAnswer>>
+export type HistoryJson = DeepReadonly<z.input<typeof historyResponse>>
 
-export type UseJson = DeepReadonly<z.input<typeof useAnswer>>
+export type UseJson = DeepReadonly<z.input<typeof useResponse>>
 
 export function historyJson(entry: HistoryEntry): HistoryJson {
   const { createdAt, startedAt, endedAt, ...reported } = entry

@@ -11,7 +11,7 @@ import { ideName } from '../sessions/ide-name.ts'
 import type { Api } from '../api.ts'
 import { queryInteger, queryList, queryUser, readCursor, writeCursor } from '../request-fields.ts'
 import { HISTORY_CSV_HEAD, historyCsv } from './history-csv.ts'
-import { historyAnswer, historyJson, useAnswer, useJson } from './history-json.ts'
+import { historyResponse, historyJson, useResponse, useJson } from './history-json.ts'
 import { requestedUsers, type Caller, isByRole } from '../others.ts'
 import { withoutOutput } from '../../jobs/job-sentences.ts'
 
@@ -45,11 +45,11 @@ const listHistory = {
       .describe('csv: the complete list as a spreadsheet file; `limit` and `cursor` are ignored.'),
   },
   errors: ['ADMINISTRATORS_ONLY'],
-  answers: {
+  responses: {
     200: {
       description: 'One page. `next` is the cursor of the next page, or null on the last page.',
       headers: { 'Content-Disposition': 'The file name, for csv.' },
-      body: z.object({ items: z.array(historyAnswer), next: z.string().nullable() }),
+      body: z.object({ items: z.array(historyResponse), next: z.string().nullable() }),
       texts: {
         'text/csv': 'A header line, then one line per item. In UTF-8 with a byte-order mark.',
       },
@@ -66,8 +66,8 @@ const getUse = {
   description: 'Administrators with the scope "admin" can query other users.',
   query: { user: queryUser.describe('For administrators: another user.') },
   errors: ['ADMINISTRATORS_ONLY'],
-  answers: {
-    200: { description: 'Resource use since the start of the month (UTC).', body: useAnswer },
+  responses: {
+    200: { description: 'Resource use since the start of the month (UTC).', body: useResponse },
   },
 } as const
 

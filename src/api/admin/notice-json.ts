@@ -38,7 +38,7 @@ export const noticeChanges = z
   .partial()
   .meta({ id: 'NoticeChanges', description: 'The fields of a notice to change.' })
 
-export const noticeAnswer = z
+export const noticeResponse = z
   .object({
     id: z.string(),
     text: z.string().describe('Plain text.'),
@@ -55,9 +55,9 @@ export const noticeAnswer = z
   .meta({ id: 'Notice', description: 'A message from administrators to all users.' })
 
 /** Notices, highest severity first. */
-export const noticesAnswer = z.object({ items: z.array(noticeAnswer) })
+export const noticesResponse = z.object({ items: z.array(noticeResponse) })
 
-export type NoticeJson = DeepReadonly<z.input<typeof noticeAnswer>>
+export type NoticeJson = DeepReadonly<z.input<typeof noticeResponse>>
 
 export function noticeJson({ beginsAt, endsAt, createdAt, ...reported }: Notice): NoticeJson {
   return {

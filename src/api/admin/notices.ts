@@ -3,11 +3,11 @@ import type { NewNotice } from '../../notices/notice.ts'
 import type { Notices } from '../../notices/notices.ts'
 import type { Api } from '../api.ts'
 import {
-  noticeAnswer,
+  noticeResponse,
   noticeBody,
   noticeChanges,
   noticeJson,
-  noticesAnswer,
+  noticesResponse,
 } from './notice-json.ts'
 import { requireAdministrator } from '../others.ts'
 import { queryFlag } from '../request-fields.ts'
@@ -30,7 +30,7 @@ const listNotices = {
     all: queryFlag('For administrators: include past and future notices.'),
   },
   errors: ['ADMINISTRATORS_ONLY'],
-  answers: { 200: { description: 'The notices.', body: noticesAnswer } },
+  responses: { 200: { description: 'The notices.', body: noticesResponse } },
 } as const
 
 const createNotice = {
@@ -40,8 +40,8 @@ const createNotice = {
   path: '/notices',
   summary: 'Create a notice for all users',
   body: noticeBody,
-  answers: {
-    201: { description: 'The new notice. Open pages show it at once.', body: noticeAnswer },
+  responses: {
+    201: { description: 'The new notice. Open pages show it at once.', body: noticeResponse },
   },
 } as const
 
@@ -54,7 +54,7 @@ const changeNotice = {
   params,
   body: noticeChanges,
   errors: ['NOTICE_NOT_FOUND'],
-  answers: { 200: { description: 'The notice as it is now.', body: noticeAnswer } },
+  responses: { 200: { description: 'The notice as it is now.', body: noticeResponse } },
 } as const
 
 const deleteNotice = {
@@ -65,7 +65,7 @@ const deleteNotice = {
   summary: 'Remove a notice',
   params,
   errors: ['NOTICE_NOT_FOUND'],
-  answers: { 204: { description: 'The notice was removed.' } },
+  responses: { 204: { description: 'The notice was removed.' } },
 } as const
 
 export function noticeRoutes(api: Api, { notices }: NoticeDeps): void {

@@ -17,7 +17,7 @@ const figures = {
 }
 
 /** The usage in some months. */
-export const usageAnswer = z
+export const usageResponse = z
   .object({
     by: z.enum(USAGE_KEYS),
     from: z.string().describe('The first month.'),
@@ -36,7 +36,7 @@ export const usageAnswer = z
   })
   .meta({ id: 'UsageReport', description: 'The usage in some months, by user, group or month.' })
 
-export type UsageJson = DeepReadonly<z.output<typeof usageAnswer>>
+export type UsageJson = DeepReadonly<z.output<typeof usageResponse>>
 
 /** Formats the rows of a report as a CSV file. */
 export function usageCsv({ by, items, total }: UsageJson): string {

@@ -12,7 +12,7 @@ import {
 import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
 import { ofUsers, reachedUsers } from '../others.ts'
-import { usageAnswer, usageCsv } from './usage-json.ts'
+import { usageResponse, usageCsv } from './usage-json.ts'
 
 export interface UsageDeps {
   readonly pastUse: Pick<UsageStore, 'monthly'>
@@ -40,11 +40,11 @@ const getUsage = {
     format: z.enum(['json', 'csv']).default('json'),
   },
   errors: ['NAME_SERVICE_UNAVAILABLE'],
-  answers: {
+  responses: {
     200: {
       description: 'The usage, including sessions and jobs that are still running.',
       headers: { 'Content-Disposition': 'The file name, for csv.' },
-      body: usageAnswer,
+      body: usageResponse,
       texts: {
         'text/csv': 'A header line, then one line per item. In UTF-8 with a byte-order mark.',
       },

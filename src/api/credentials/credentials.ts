@@ -30,7 +30,7 @@ export interface CredentialDeps extends AuditedDeps {
   readonly isSecure: (request: IncomingMessage) => boolean
 }
 
-const credentialAnswer = z
+const credentialResponse = z
   .object({
     name: z.string(),
     kind: z.string(),
@@ -47,7 +47,7 @@ const credentialAnswer = z
   })
   .meta({ id: 'Credential', description: 'A credential that your sessions and jobs get.' })
 
-export type CredentialJson = Readonly<z.input<typeof credentialAnswer>>
+export type CredentialJson = Readonly<z.input<typeof credentialResponse>>
 
 const listCredentials = {
   id: 'listCredentials',
@@ -56,8 +56,11 @@ const listCredentials = {
   summary: 'List your credentials for other services',
   description: 'Only sessions and jobs can fetch their content.',
   errors: ['NAME_SERVICE_UNAVAILABLE'],
-  answers: {
-    200: { description: 'The credentials.', body: z.object({ items: z.array(credentialAnswer) }) },
+  responses: {
+    200: {
+      description: 'The credentials.',
+      body: z.object({ items: z.array(credentialResponse) }),
+    },
   },
 } as const
 
@@ -73,7 +76,7 @@ const beginConnection = {
   method: 'post',
   summary: 'Begin to connect an OAuth service',
   errors: ['CREDENTIAL_REFUSED'],
-  answers: {
+  responses: {
     200: {
       description: 'Where the browser goes. The service sends it back to /settings.',
       body: z.object({ url: z.string() }),
@@ -91,7 +94,7 @@ const finishConnection = {
     .strictObject({ state: z.string().max(200), code: z.string().max(8000) })
     .meta({ id: 'FinishConnection' }),
   errors: ['CREDENTIAL_REFUSED', 'SERVICE_FAILED'],
-  answers: { 204: { description: 'The service is connected.' } },
+  responses: { 204: { description: 'The service is connected.' } },
 } as const
 
 const disconnect = {
@@ -101,7 +104,7 @@ const disconnect = {
   summary: 'Delete your OAuth tokens or your Kerberos ticket',
   description: 'Also revokes the tokens at a service that offers this.',
   errors: ['SERVICE_FAILED'],
-  answers: { 204: { description: 'Atelier has none.' } },
+  responses: { 204: { description: 'Atelier has none.' } },
 } as const
 
 const rotateSigningKey = {
@@ -120,7 +123,7 @@ const rotateSigningKey = {
     })
     .meta({ id: 'RotateSigningKey' }),
   errors: ['CREDENTIAL_REFUSED'],
-  answers: {
+  responses: {
     201: { description: 'The key is published.', body: z.object({ signsFrom: z.iso.datetime() }) },
   },
 } as const

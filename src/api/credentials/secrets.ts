@@ -11,7 +11,7 @@ const isAutomatic = z
   .boolean()
   .describe('False if only the jobs get it that name it in their variable `ATELIER_SECRETS`.')
 
-const secretAnswer = z
+const secretResponse = z
   .object({
     name: z.string(),
     group: z.string().nullable().describe('Null for your own.'),
@@ -22,7 +22,7 @@ const secretAnswer = z
   })
   .meta({ id: 'Secret', description: 'A secret of sessions and jobs. No route returns its value.' })
 
-export type SecretJson = Readonly<z.input<typeof secretAnswer>>
+export type SecretJson = Readonly<z.input<typeof secretResponse>>
 
 const secretBody = z
   .strictObject({
@@ -35,19 +35,19 @@ const secretBody = z
 const LIST = {
   method: 'get',
   errors: ['NAME_SERVICE_UNAVAILABLE'],
-  answers: {
-    200: { description: 'The secrets.', body: z.object({ items: z.array(secretAnswer) }) },
+  responses: {
+    200: { description: 'The secrets.', body: z.object({ items: z.array(secretResponse) }) },
   },
 } as const
 const SET = {
   method: 'put',
   body: secretBody,
-  answers: { 204: { description: 'New sessions and jobs get it.' } },
+  responses: { 204: { description: 'New sessions and jobs get it.' } },
 } as const
 const DELETE = {
   method: 'delete',
   errors: ['NOT_FOUND'],
-  answers: { 204: { description: 'Only running sessions and jobs keep it.' } },
+  responses: { 204: { description: 'Only running sessions and jobs keep it.' } },
 } as const
 
 const OWN = { path: '/secrets/{name}', params: { name: z.string().max(200) } } as const

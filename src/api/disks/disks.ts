@@ -4,7 +4,7 @@ import type { Api } from '../api.ts'
 import type { diskReadings } from '../../files/disks/disk-readings.ts'
 import { type DiskUse, diskUse, fullest } from '../../files/disks/disk-use.ts'
 import { diskWarning, teamWarnings } from '../../files/disks/disk-warnings.ts'
-import { largestAnswer, largestScript, parseLargest } from '../../files/disks/largest.ts'
+import { largestResponse, largestScript, parseLargest } from '../../files/disks/largest.ts'
 import { teamsDisk, teamsRow } from '../../files/disks/teams-disk.ts'
 
 /** Dependencies of the routes about disk space. */
@@ -16,13 +16,13 @@ export interface DiskDeps {
 const reading = diskUse.extend({ user: z.string(), readAt: z.iso.datetime() })
 const warning = z.object({ step: z.number(), text: z.string() })
 /** A user's disk use, with a warning if saving fails or may soon. */
-export const diskAnswer = z.object({
+export const diskResponse = z.object({
   use: reading.nullable().describe('Null until it could be read.'),
   warning: warning.nullable().describe('For the home directory.'),
   teamWarnings: z.array(warning.extend({ teams: z.array(z.string()) })).optional(),
 })
 /** The last reading of each of the ten fullest file systems, and of the ten largest users. */
-export const disksAnswer = z.object({ fileSystems: z.array(reading), users: z.array(reading) })
+export const disksResponse = z.object({ fileSystems: z.array(reading), users: z.array(reading) })
 
 const getDiskUse = {
   id: 'getDiskUse',
@@ -30,7 +30,7 @@ const getDiskUse = {
   path: '/files/disk',
   summary: 'The quota and the free space of your home directory and team folders',
   query: { background: z.literal('true').optional().describe('For polling: never waits.') },
-  answers: { 200: { description: 'The last reading.', body: diskAnswer } },
+  responses: { 200: { description: 'The last reading.', body: diskResponse } },
 } as const
 
 const listLargest = {
@@ -39,7 +39,7 @@ const listLargest = {
   path: '/files/largest',
   summary: 'The largest entries of your home directory, and its caches',
   errors: ['LAUNCHER_UNAVAILABLE'],
-  answers: { 200: { description: 'What was found within 20 seconds.', body: largestAnswer } },
+  responses: { 200: { description: 'What was found within 20 seconds.', body: largestResponse } },
 } as const
 
 const listDisks = {
@@ -48,7 +48,7 @@ const listDisks = {
   method: 'get',
   path: '/dashboard/disks',
   summary: 'The ten fullest file systems of homes and teams, and the ten largest users',
-  answers: { 200: { description: "What users' accounts last reported.", body: disksAnswer } },
+  responses: { 200: { description: "What users' accounts last reported.", body: disksResponse } },
 } as const
 
 /** Routes about disk space. `teams` is the directory of team folders. */

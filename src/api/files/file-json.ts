@@ -18,7 +18,7 @@ const kind = z
   .describe("Type of the entry, or of a link's target. `other` cannot be opened.")
 const size = z.number().describe('In bytes.')
 
-export const folderAnswer = z
+export const folderResponse = z
   .object({
     path: path.describe('Path of the folder. See the path of an entry.'),
     parent: textOrNull.describe('The parent folder; null for the top folder.'),
@@ -49,12 +49,12 @@ export const folderAnswer = z
   })
 
 /** A new or renamed file or folder in the API. */
-export const placeAnswer = z.object({ name, path }).meta({
+export const placeResponse = z.object({ name, path }).meta({
   id: 'FilePlace',
   description: 'The name and path of a file or folder.',
 })
 
-export const movedAnswer = z
+export const movedResponse = z
   .object({
     items: z.array(
       z.object({
@@ -77,7 +77,7 @@ export const movedAnswer = z
   })
   .meta({ id: 'MovedFiles', description: 'The result for each path, in the same order.' })
 
-export const binAnswer = z.object({
+export const binResponse = z.object({
   items: z.array(
     z
       .object({
@@ -92,7 +92,7 @@ export const binAnswer = z.object({
   ),
 })
 
-export const uploadAnswer = z
+export const uploadResponse = z
   .object({
     offset: z.int().describe('How many bytes the server has. The next part starts there.'),
     path: textOrNull.describe('The path of the complete file; null until then.'),

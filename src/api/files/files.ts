@@ -6,13 +6,13 @@ import { type AuditedDeps, recordRequest } from '../admin/audited-requests.ts'
 import type { Api } from '../api.ts'
 import { queryInteger } from '../request-fields.ts'
 import {
-  binAnswer,
+  binResponse,
   ENTRY_ERRORS,
   fileName,
   filePath,
-  folderAnswer,
-  movedAnswer,
-  placeAnswer,
+  folderResponse,
+  movedResponse,
+  placeResponse,
 } from './file-json.ts'
 import type { FileServers } from './file-servers.ts'
 
@@ -39,7 +39,7 @@ const listFiles = {
     filter: z.string().max(255).default('').describe('Text that the names contain.'),
   },
   errors: ['FOLDER_NOT_FOUND', 'FOLDER_CLOSED', 'LAUNCHER_UNAVAILABLE'],
-  answers: { 200: { description: 'The folder.', body: folderAnswer } },
+  responses: { 200: { description: 'The folder.', body: folderResponse } },
 } as const
 
 const paths = z.object({ paths: z.array(filePath).min(1).max(1000) })
@@ -54,7 +54,7 @@ const createFolder = {
     name: fileName.describe('May name several folders, as in `a/b`. Missing ones are created too.'),
   }),
   errors: ENTRY_ERRORS,
-  answers: { 201: { description: 'The folder.', body: placeAnswer } },
+  responses: { 201: { description: 'The folder.', body: placeResponse } },
 } as const
 
 const renameFile = {
@@ -64,7 +64,7 @@ const renameFile = {
   summary: 'Rename a file or folder',
   body: z.object({ path: filePath, name: fileName }),
   errors: ENTRY_ERRORS,
-  answers: { 200: { description: 'Its new name and path.', body: placeAnswer } },
+  responses: { 200: { description: 'Its new name and path.', body: placeResponse } },
 } as const
 
 const relocation = {
@@ -80,7 +80,7 @@ const relocation = {
       ),
   }),
   errors: ['FILE_NOT_FOUND', 'FILE_CLOSED', 'FOLDER_NOT_FOUND', 'LAUNCHER_UNAVAILABLE'],
-  answers: { 200: { description: 'The results.', body: movedAnswer } },
+  responses: { 200: { description: 'The results.', body: movedResponse } },
 } as const
 
 const moveFiles = {
@@ -107,7 +107,7 @@ const removeFiles = {
     forGood: z.boolean().default(false).describe('Whether to delete them without the bin.'),
   }),
   errors: ['LAUNCHER_UNAVAILABLE'],
-  answers: { 200: { description: 'The results.', body: movedAnswer } },
+  responses: { 200: { description: 'The results.', body: movedResponse } },
 } as const
 
 const listBin = {
@@ -123,7 +123,7 @@ const listBin = {
       ),
   },
   errors: ['LAUNCHER_UNAVAILABLE'],
-  answers: { 200: { description: 'At most 1000 for each bin.', body: binAnswer } },
+  responses: { 200: { description: 'At most 1000 for each bin.', body: binResponse } },
 } as const
 
 const restoreFiles = {
@@ -133,7 +133,7 @@ const restoreFiles = {
   summary: 'Move files and folders from the bin back to their places',
   body: paths,
   errors: ['LAUNCHER_UNAVAILABLE'],
-  answers: { 200: { description: 'The results.', body: movedAnswer } },
+  responses: { 200: { description: 'The results.', body: movedResponse } },
 } as const
 
 const eraseFiles = {
@@ -143,7 +143,7 @@ const eraseFiles = {
   summary: 'Delete files and folders in the bin for good',
   body: paths,
   errors: ['LAUNCHER_UNAVAILABLE'],
-  answers: { 200: { description: 'The results.', body: movedAnswer } },
+  responses: { 200: { description: 'The results.', body: movedResponse } },
 } as const
 
 interface PathsRequest {
@@ -161,21 +161,21 @@ export function fileRoutes(api: Api, deps: FileDeps & AuditedDeps): void {
       descending: query.descending === 'true',
       hidden: query.hidden === 'true',
     }
-    const body = await fileServers.request(user, folderAnswer, { operation: 'list', ask })
+    const body = await fileServers.request(user, folderResponse, { operation: 'list', ask })
     return { status: 200, body }
   })
   api.add('files', createFolder, async ({ user, body: ask }) => {
     const request = { operation: 'create-folder', ask }
-    return { status: 201, body: await fileServers.request(user, placeAnswer, request) }
+    return { status: 201, body: await fileServers.request(user, placeResponse, request) }
   })
   api.add('files', renameFile, async ({ user, body: ask, ctx }) => {
-    const body = await fileServers.request(user, placeAnswer, { operation: 'rename', ask })
+    const body = await fileServers.request(user, placeResponse, { operation: 'rename', ask })
     const details = { paths: [ask.path], count: 1, to: body.path }
     recordRequest(deps, ctx, { action: 'file.moved', user, details })
     return { status: 200, body }
   })
   api.add('read', listBin, async ({ user, query }) => {
-    const items = await fileServers.request(user, binAnswer.shape.items, {
+    const items = await fileServers.request(user, binResponse.shape.items, {
       operation: 'bin',
       ask: query,
     })
@@ -197,7 +197,7 @@ export function fileRoutes(api: Api, deps: FileDeps & AuditedDeps): void {
       })
     }
     const items = await fileServers
-      .request(user, movedAnswer.shape.items, request)
+      .request(user, movedResponse.shape.items, request)
       .catch((error: unknown) => {
         // The file server may have handled some paths before it failed.
         const { status, code } = asAtelierError(error)

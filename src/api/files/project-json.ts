@@ -3,7 +3,7 @@ import { textOrNull, time } from '../answer-fields.ts'
 import { PROJECT_KINDS, type Project, type UnsavedNotebook } from '../projects/project.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 
-export const projectAnswer = z
+export const projectResponse = z
   .object({
     path: z.string().describe('The absolute path of its folder.'),
     name: z.string().describe('Last part of the path.'),
@@ -17,14 +17,14 @@ export const projectAnswer = z
   })
   .meta({ id: 'Project', description: 'A folder in which you work.' })
 
-export type ProjectJson = DeepReadonly<z.input<typeof projectAnswer>>
+export type ProjectJson = DeepReadonly<z.input<typeof projectResponse>>
 
-/** Converts a project to `projectAnswer`. */
+/** Converts a project to `projectResponse`. */
 export function projectJson({ path, name, kind, lastUsedAt, branch }: Project): ProjectJson {
   return { path, name, kind, lastUsedAt: lastUsedAt?.toISOString() ?? null, branch }
 }
 
-export const unsavedNotebookAnswer = z
+export const unsavedNotebookResponse = z
   .object({
     path: z.string().describe('The absolute path of the notebook.'),
     versionPath: z.string().describe('The absolute path of the version, which is a notebook too.'),
@@ -36,7 +36,7 @@ export const unsavedNotebookAnswer = z
     description: 'A version of a notebook that a tab of Jupyter has left unsaved.',
   })
 
-export type UnsavedNotebookJson = DeepReadonly<z.input<typeof unsavedNotebookAnswer>>
+export type UnsavedNotebookJson = DeepReadonly<z.input<typeof unsavedNotebookResponse>>
 
 export function unsavedNotebookJson(notebook: UnsavedNotebook): UnsavedNotebookJson {
   return { ...notebook, keptAt: notebook.keptAt.toISOString() }

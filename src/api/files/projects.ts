@@ -2,9 +2,9 @@ import { z } from 'zod'
 import type { Projects } from '../projects/projects.ts'
 import type { Api } from '../api.ts'
 import {
-  projectAnswer,
+  projectResponse,
   projectJson,
-  unsavedNotebookAnswer,
+  unsavedNotebookResponse,
   unsavedNotebookJson,
 } from './project-json.ts'
 
@@ -18,13 +18,13 @@ const listProjects = {
   path: '/projects',
   summary: 'List your recent project folders, last used first, and your unsaved notebooks',
   errors: ['LAUNCHER_UNAVAILABLE'],
-  answers: {
+  responses: {
     200: {
       description:
         'Up to one minute old. `complete` is false if your home directory did not respond in time.',
       body: z.object({
-        items: z.array(projectAnswer),
-        unsavedNotebooks: z.array(unsavedNotebookAnswer).describe('Newest first, at most 200.'),
+        items: z.array(projectResponse),
+        unsavedNotebooks: z.array(unsavedNotebookResponse).describe('Newest first, at most 200.'),
         complete: z.boolean(),
       }),
     },

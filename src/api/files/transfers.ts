@@ -5,7 +5,7 @@ import { type AuditedDeps, recordRequest } from '../admin/audited-requests.ts'
 import { optionalText } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 import { queryPlace } from '../request-fields.ts'
-import { ENTRY_ERRORS, fileName, filePath, uploadAnswer } from './file-json.ts'
+import { ENTRY_ERRORS, fileName, filePath, uploadResponse } from './file-json.ts'
 import { separateBody } from './file-servers.ts'
 import type { FileDeps } from './files.ts'
 
@@ -31,7 +31,7 @@ const readFile = {
     'if-range': optionalText.describe('Send the whole file if it no longer has this ETag.'),
   },
   errors: ENTRY_ERRORS,
-  answers: {
+  responses: {
     200: { description: 'The file.', headers: FILE_HEADERS, texts: BYTES },
     206: {
       description: 'The part of the file.',
@@ -50,7 +50,7 @@ const downloadFolder = {
   description: 'Links to files become copies, and links to folders stay links.',
   query: { path: filePath },
   errors: ENTRY_ERRORS,
-  answers: {
+  responses: {
     200: {
       description: 'The archive, which is made while it is sent.',
       headers: { 'Content-Disposition': 'The name for the archive.' },
@@ -87,7 +87,7 @@ const getUpload = {
   params: { id },
   query: place,
   errors: UPLOAD_ERRORS,
-  answers: { 200: { description: 'The state.', body: uploadAnswer } },
+  responses: { 200: { description: 'The state.', body: uploadResponse } },
 } as const
 
 const uploadFile = {
@@ -116,7 +116,7 @@ const uploadFile = {
   },
   upload: 'The bytes of the file from `offset`, or only some of them.',
   errors: [...UPLOAD_ERRORS, 'BIN_MISSING'],
-  answers: { 200: { description: 'The new state.', body: uploadAnswer } },
+  responses: { 200: { description: 'The new state.', body: uploadResponse } },
 } as const
 
 const cancelUpload = {
@@ -127,7 +127,7 @@ const cancelUpload = {
   params: { id },
   query: place,
   errors: UPLOAD_ERRORS,
-  answers: { 204: { description: 'It is deleted.' } },
+  responses: { 204: { description: 'It is deleted.' } },
 } as const
 
 /** Sends and receives files of any size. The client's speed determines that of reading and writing. */
@@ -169,7 +169,7 @@ export function transferRoutes(api: Api, deps: FileDeps & AuditedDeps): void {
   })
   api.add('files', getUpload, async ({ user, params, query }) => {
     const request = { operation: 'upload-state', ask: { ...params, ...query } }
-    return { status: 200, body: await fileServers.request(user, uploadAnswer, request) }
+    return { status: 200, body: await fileServers.request(user, uploadResponse, request) }
   })
   api.add('files', uploadFile, async ({ user, params, query, ctx }) => {
     const { replace, modifiedAt, ...rest } = query
@@ -183,7 +183,7 @@ export function transferRoutes(api: Api, deps: FileDeps & AuditedDeps): void {
     const body = separateBody(ctx.req)
     try {
       const request = { operation: 'upload', ask, body }
-      const state = await fileServers.request(user, uploadAnswer, request)
+      const state = await fileServers.request(user, uploadResponse, request)
       const details = { path: state.path, bytes: query.size }
       if (state.path !== null) recordRequest(deps, ctx, { action: 'file.uploaded', user, details })
       return { status: 200, body: state }

@@ -2,7 +2,11 @@ import { z } from 'zod'
 import { commandChoices, type AllowedCommands } from '../../jobs/requests/allowed-commands.ts'
 import type { RunningJobs } from '../../jobs/running-jobs.ts'
 import type { Api } from '../api.ts'
-import { clusterAnswer, type ClusterChoiceDeps, clustersFor } from '../sessions/cluster-choices.ts'
+import {
+  clusterResponse,
+  type ClusterChoiceDeps,
+  clustersFor,
+} from '../sessions/cluster-choices.ts'
 
 export interface JobChoiceDeps extends ClusterChoiceDeps {
   /** Returns the commands that are currently allowed. */
@@ -15,9 +19,9 @@ const used = z.object({
   most: z.int().nullable().describe('Your limit; null for unlimited.'),
 })
 
-const choicesAnswer = z
+const choicesResponse = z
   .object({
-    clusters: z.array(clusterAnswer).describe('The Launcher clusters.'),
+    clusters: z.array(clusterResponse).describe('The Launcher clusters.'),
     commands: z
       .array(
         z.object({
@@ -37,7 +41,7 @@ const getJobChoices = {
   path: '/job-choices',
   summary: 'List the options for submitting a job, and your limits',
   errors: ['LAUNCHER_UNAVAILABLE'],
-  answers: { 200: { description: 'The current options.', body: choicesAnswer } },
+  responses: { 200: { description: 'The current options.', body: choicesResponse } },
 } as const
 
 /** `GET /job-choices`: Launcher clusters, commands and limits. */

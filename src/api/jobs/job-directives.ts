@@ -5,7 +5,7 @@ import type { Api } from '../api.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { jobBody } from './job-bodies.ts'
 
-export const directiveAnswer = z
+export const directiveResponse = z
   .object({
     line: z.int().describe('Its line in the script.'),
     text: z.string().describe('The option with its whole name, such as `--ntasks=4` for `-n 4`.'),
@@ -16,8 +16,10 @@ export const directiveAnswer = z
 
 const most = (what: string) => z.number().nullable().describe(`${what}; null if Slurm decides.`)
 
-const previewAnswer = z.object({
-  directives: z.array(directiveAnswer).describe('Empty if the script has none or cannot be read.'),
+const previewResponse = z.object({
+  directives: z
+    .array(directiveResponse)
+    .describe('Empty if the script has none or cannot be read.'),
   total: z
     .object({
       nodes: z.int(),
@@ -30,7 +32,7 @@ const previewAnswer = z.object({
 })
 
 /** What the directives of a script would do. */
-export type DirectivesJson = DeepReadonly<z.input<typeof previewAnswer>>
+export type DirectivesJson = DeepReadonly<z.input<typeof previewResponse>>
 
 const previewDirectives = {
   id: 'previewDirectives',
@@ -39,7 +41,7 @@ const previewDirectives = {
   summary: 'Show what the #SBATCH lines of a script would do, without submitting the job',
   body: jobBody,
   errors: ['COMMAND_UNKNOWN', 'PROFILE_UNKNOWN', 'CLUSTER_UNKNOWN', 'LIMIT_REACHED'],
-  answers: { 200: { description: 'The directives as they are now.', body: previewAnswer } },
+  responses: { 200: { description: 'The directives as they are now.', body: previewResponse } },
 } as const
 
 /** `POST /job-choices/directives`: what a batch script asks for. */

@@ -20,7 +20,7 @@ const readJobOutput = {
   },
   errors: OUTPUT_ERRORS,
   atHolder: 'job',
-  answers: {
+  responses: {
     200: {
       description: 'The bytes of both streams, in the order in which they were written.',
       headers: { 'Content-Disposition': 'The file name, for a download.' },

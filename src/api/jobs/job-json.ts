@@ -8,15 +8,15 @@ import {
 } from '../../jobs/workbench-job.ts'
 import type { Maintenance } from '../../nodes/maintenance/maintenance.ts'
 import { numberOrNull, textList, textOrNull, time } from '../answer-fields.ts'
-import { deadlineAnswer, deadlineJson } from '../sessions/session-json.ts'
+import { deadlineResponse, deadlineJson } from '../sessions/session-json.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'
 import { type ClusterOutlook, NO_OUTLOOK, outlookFields } from '../sessions/cluster-outlook.ts'
-import { directiveAnswer } from './job-directives.ts'
+import { directiveResponse } from './job-directives.ts'
 import { plainName } from '../../jobs/requests/job-variables.ts'
 import { notifyFields } from './job-bodies.ts'
 
-export const jobAnswer = z
+export const jobResponse = z
   .object({
     id: z.string(),
     user: z.string().describe('The owner.'),
@@ -42,7 +42,7 @@ export const jobAnswer = z
       })
       .describe('Resource limits; null means unlimited.'),
     directives: z
-      .array(directiveAnswer)
+      .array(directiveResponse)
       .optional()
       .describe('The #SBATCH lines of its script at the submission; missing if it had none.'),
     taskCount: z.int().optional().describe('The number of its tasks; missing if it is no array.'),
@@ -70,7 +70,7 @@ export const jobAnswer = z
     warnings: textList
       .optional()
       .describe('How the job differs from what was asked, in sentences; missing if it does not.'),
-    maintenance: deadlineAnswer
+    maintenance: deadlineResponse
       .optional()
       .describe('Set if a maintenance of its server will end it.'),
     exitCode: z.int().nullable(),
@@ -94,7 +94,7 @@ export const jobAnswer = z
   })
   .meta({ id: 'Job', description: 'A script or command that runs to its end.' })
 
-export type JobJson = DeepReadonly<z.input<typeof jobAnswer>>
+export type JobJson = DeepReadonly<z.input<typeof jobResponse>>
 
 /** Values in memory that the API adds to the stored job. */
 export interface JobExtras {

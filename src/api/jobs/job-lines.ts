@@ -26,7 +26,7 @@ const readJobLines = {
   },
   errors: OUTPUT_ERRORS,
   atHolder: 'job',
-  answers: {
+  responses: {
     200: {
       description: 'The lines, and the total size of the output.',
       body: z.object({
@@ -69,7 +69,7 @@ const searchJobOutput = {
   },
   errors: OUTPUT_ERRORS,
   atHolder: 'job',
-  answers: {
+  responses: {
     200: {
       description: 'Matching lines. `next` is the line from which to continue.',
       body: z.object({

@@ -8,7 +8,7 @@ import {
 } from '../../jobs/requests/expected-programs.ts'
 import type { Api } from '../api.ts'
 import type { JobHolderDeps } from '../middleware.ts'
-import { usedProgramAnswer } from '../sessions/versions.ts'
+import { usedProgramResponse } from '../sessions/versions.ts'
 import { jobBody } from './job-bodies.ts'
 
 const listJobPrograms = {
@@ -18,11 +18,11 @@ const listJobPrograms = {
   summary: 'List the Python and R that a job runs',
   params: { id: z.string() },
   errors: ['JOB_NOT_FOUND', 'LAUNCHER_UNAVAILABLE'],
-  answers: {
+  responses: {
     200: {
       description:
         "Empty until the job has started, for commands, and if the job cannot write to its owner's home directory.",
-      body: z.object({ items: z.array(usedProgramAnswer) }),
+      body: z.object({ items: z.array(usedProgramResponse) }),
     },
   },
 } as const
@@ -34,11 +34,11 @@ const previewPrograms = {
   summary: 'List the Python and R that a job would run, without submitting it',
   body: jobBody,
   errors: ['VERSION_UNUSABLE', 'LAUNCHER_UNAVAILABLE'],
-  answers: {
+  responses: {
     200: {
       description: 'Empty for commands, and for jobs that name a Launcher cluster or an image.',
       body: z.object({
-        items: z.array(usedProgramAnswer),
+        items: z.array(usedProgramResponse),
         warnings: z
           .array(z.string())
           .optional()

@@ -19,7 +19,7 @@ const listJobTasks = {
   summary: 'List the tasks of a job array',
   params: { id: z.string() },
   errors: ['JOB_NOT_FOUND'],
-  answers: {
+  responses: {
     200: {
       description: 'Empty until Slurm lists the array, and for other jobs.',
       body: z.object({ items: z.array(jobTask).readonly() }),
@@ -36,7 +36,7 @@ const stopJobTask = {
   description: 'Administrators with the scope "admin" can stop the tasks of other users.',
   params: { id: z.string(), index: z.string() },
   errors: ['JOB_NOT_FOUND', 'NOT_FOUND', 'LAUNCHER_UNAVAILABLE'],
-  answers: { 204: { description: 'The task has ended or ends soon. The other tasks continue.' } },
+  responses: { 204: { description: 'The task has ended or ends soon. The other tasks continue.' } },
 } as const
 
 export function jobTaskRoutes(api: Api, { workbenchJobs: jobs, stopTask }: JobTaskDeps): void {

@@ -11,7 +11,7 @@ const getJobText = {
   summary: "Get the text of a job's file as it was submitted",
   params: { id: z.string() },
   errors: ['JOB_NOT_FOUND'],
-  answers: {
+  responses: {
     200: {
       description: 'Only for the owner of the job. A notebook lacks its output.',
       body: z.object({

@@ -14,7 +14,7 @@ const readJobUsage = {
   params: { id: z.string() },
   errors: OUTPUT_ERRORS,
   atHolder: 'job',
-  answers: {
+  responses: {
     200: {
       description: 'At most 500 samples; the interval grows with the duration of the job.',
       body: z.object({

@@ -16,7 +16,7 @@ import {
 } from '../request-fields.ts'
 import { checkChoice, type ClusterChoiceDeps } from '../sessions/cluster-choices.ts'
 import { jobBody, stopBody } from './job-bodies.ts'
-import { jobAnswer, type JobExtras, jobJson } from './job-json.ts'
+import { jobResponse, type JobExtras, jobJson } from './job-json.ts'
 import { requestedUsers, type Caller, isByRole } from '../others.ts'
 import { stopJobFor } from '../stops.ts'
 import { jobFor } from './others-jobs.ts'
@@ -60,7 +60,7 @@ const listJobs = {
     cursor: z.string().max(500).optional().describe('The `next` value of the previous page.'),
   },
   errors: ['ADMINISTRATORS_ONLY'],
-  answers: { 200: pageOf(jobAnswer) },
+  responses: { 200: pageOf(jobResponse) },
 } as const
 
 const submitted = {
@@ -70,7 +70,7 @@ const submitted = {
       Location: 'The URL of the job.',
       'Idempotency-Replayed': '`true` if an earlier request with the same key submitted the job.',
     },
-    body: jobAnswer,
+    body: jobResponse,
   },
 } as const
 
@@ -94,7 +94,7 @@ const submitJob = {
   body: jobBody,
   readBody: bodyParser({ enableTypes: ['json'], jsonLimit: '1mb', onError: unreadableBody }),
   errors: refusals,
-  answers: submitted,
+  responses: submitted,
 } as const
 
 const getJob = {
@@ -105,7 +105,7 @@ const getJob = {
   summary: 'Get a job',
   params,
   errors: ['JOB_NOT_FOUND'],
-  answers: { 200: { description: 'The job.', body: jobAnswer } },
+  responses: { 200: { description: 'The job.', body: jobResponse } },
 } as const
 
 const stopJob = {
@@ -118,10 +118,10 @@ const stopJob = {
   params,
   body: stopBody.optional(),
   errors: ['JOB_NOT_FOUND', 'VERSION_CONFLICT'],
-  answers: {
+  responses: {
     202: {
       description: 'The job. It is Canceled if it had not started; otherwise it ends soon.',
-      body: jobAnswer,
+      body: jobResponse,
     },
   },
 } as const
@@ -135,7 +135,7 @@ const runJobAgain = {
   params,
   headers: { 'idempotency-key': idempotencyKey.optional() },
   errors: ['JOB_NOT_FOUND', ...refusals],
-  answers: submitted,
+  responses: submitted,
 } as const
 
 export function jobRoutes(api: Api, deps: JobDeps): void {

@@ -2,11 +2,11 @@ import { z } from 'zod'
 import { MISSED_RULES, OVERLAP_RULES, type Schedule } from '../../jobs/schedules/schedule.ts'
 import { optionalText, textOrNull, time } from '../answer-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
-import { iso, jobAnswer } from './job-json.ts'
+import { iso, jobResponse } from './job-json.ts'
 import { plainName } from '../../jobs/requests/job-variables.ts'
 import { RUN_OUTCOMES } from '../../jobs/schedules/last-runs.ts'
 
-export const scheduleAnswer = z
+export const scheduleResponse = z
   .object({
     id: z.string(),
     user: z.string().describe('The owner.'),
@@ -16,7 +16,7 @@ export const scheduleAnswer = z
     missed: z.enum(MISSED_RULES),
     overlap: z.enum(OVERLAP_RULES),
     enabled: z.boolean().describe('False if the schedule is paused.'),
-    request: jobAnswer
+    request: jobResponse
       .pick({
         name: true,
         kind: true,
@@ -66,9 +66,9 @@ export const scheduleAnswer = z
   })
   .meta({ id: 'Schedule', description: 'Submits a job at regular times.' })
 
-export type ScheduleJson = DeepReadonly<z.input<typeof scheduleAnswer>>
+export type ScheduleJson = DeepReadonly<z.input<typeof scheduleResponse>>
 
-/** Converts a schedule to `scheduleAnswer`. Only the owner sees the URL of its webhook. */
+/** Converts a schedule to `scheduleResponse`. Only the owner sees the URL of its webhook. */
 export function scheduleJson(schedule: Schedule, reader: string): ScheduleJson {
   const { attempts: _, request, nextAt, lastAt, lastProblemAt, createdAt, ...plain } = schedule
   const { environment, keptEnvironment, followsFirstLine: _follows, webhook, ...reported } = request

@@ -4,11 +4,11 @@ import type { Schedules } from '../../jobs/schedules/schedules.ts'
 import { type AuditedDeps, recordRequest } from '../admin/audited-requests.ts'
 import type { Api } from '../api.ts'
 import { fingerprintOf, idempotencyKey, queryUser } from '../request-fields.ts'
-import { jobAnswer, jobJson, type JobExtras } from './job-json.ts'
+import { jobResponse, jobJson, type JobExtras } from './job-json.ts'
 import { checkChoice, type ClusterChoiceDeps } from '../sessions/cluster-choices.ts'
 import { amongAll, requestedUsers, isByRole, ofUsers } from '../others.ts'
 import { changeScheduleBody, createScheduleBody } from './schedule-bodies.ts'
-import { scheduleAnswer, scheduleJson } from './schedule-json.ts'
+import { scheduleResponse, scheduleJson } from './schedule-json.ts'
 import type { SignedIn } from '../sign-in/signed-in.ts'
 
 export interface ScheduleDeps extends ClusterChoiceDeps {
@@ -30,11 +30,11 @@ const listSchedules = {
     user: queryUser,
   },
   errors: ['ADMINISTRATORS_ONLY'],
-  answers: {
+  responses: {
     200: {
       description: 'The complete list.',
       body: z.object({
-        items: z.array(scheduleAnswer),
+        items: z.array(scheduleResponse),
         most: z.int().nullable().describe('Your limit of schedules; null for unlimited.'),
         shortestIntervalSeconds: z.int().describe('Minimum interval between runs.'),
       }),
@@ -51,11 +51,11 @@ const createSchedule = {
   headers: { 'idempotency-key': idempotencyKey.optional() },
   body: createScheduleBody,
   errors: [...refusals, 'LAUNCHER_UNAVAILABLE'],
-  answers: {
+  responses: {
     201: {
       description: 'The new schedule, which has not run yet.',
       headers: { Location: 'The URL of the schedule.' },
-      body: scheduleAnswer,
+      body: scheduleResponse,
     },
   },
 } as const
@@ -68,7 +68,7 @@ const getSchedule = {
   summary: 'Get a schedule',
   params,
   errors: ['SCHEDULE_NOT_FOUND'],
-  answers: { 200: { description: 'The schedule.', body: scheduleAnswer } },
+  responses: { 200: { description: 'The schedule.', body: scheduleResponse } },
 } as const
 
 const changeSchedule = {
@@ -81,7 +81,7 @@ const changeSchedule = {
   params,
   body: changeScheduleBody,
   errors: ['SCHEDULE_NOT_FOUND', 'VERSION_CONFLICT', 'LAUNCHER_UNAVAILABLE', ...refusals],
-  answers: { 200: { description: 'The schedule as it is now.', body: scheduleAnswer } },
+  responses: { 200: { description: 'The schedule as it is now.', body: scheduleResponse } },
 } as const
 
 const removeSchedule = {
@@ -92,7 +92,7 @@ const removeSchedule = {
   description: 'Administrators with the scope "admin" can remove the schedules of other users.',
   params,
   errors: ['SCHEDULE_NOT_FOUND'],
-  answers: { 204: { description: 'The schedule was removed.' } },
+  responses: { 204: { description: 'The schedule was removed.' } },
 } as const
 
 const runSchedule = {
@@ -110,11 +110,11 @@ const runSchedule = {
     'LAUNCHER_UNAVAILABLE',
     ...refusals,
   ],
-  answers: {
+  responses: {
     201: {
       description: 'The new job, in state Pending.',
       headers: { Location: 'The URL of the job.' },
-      body: jobAnswer,
+      body: jobResponse,
     },
   },
 } as const

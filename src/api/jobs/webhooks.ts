@@ -13,7 +13,7 @@ export interface WebhookDeps {
   readonly webhookSecrets: WebhookSecrets
 }
 
-const secretAnswer = z
+const secretResponse = z
   .object({
     secret: z
       .string()
@@ -21,7 +21,7 @@ const secretAnswer = z
   })
   .meta({ id: 'WebhookSecret', description: 'The secret that signs your webhooks.' })
 
-const deliveryAnswer = z
+const deliveryResponse = z
   .object({
     id: z.string().describe('The id of the message (`webhook-id`), the same for each attempt.'),
     state: z.enum(DELIVERY_STATES).describe('delivered and failed are final.'),
@@ -49,7 +49,7 @@ const getWebhookSecret = {
   path: '/webhook-secret',
   summary: 'Get the secret that signs your webhooks',
   description: 'The secret is created on first use.',
-  answers: { 200: { description: 'Keep it secret.', body: secretAnswer } },
+  responses: { 200: { description: 'Keep it secret.', body: secretResponse } },
 } as const
 
 const replaceWebhookSecret = {
@@ -59,7 +59,7 @@ const replaceWebhookSecret = {
   summary: 'Replace the secret that signs your webhooks',
   description:
     'For one day, webhooks are signed with both secrets, so that you can update the receivers.',
-  answers: { 201: { description: 'The new secret.', body: secretAnswer } },
+  responses: { 201: { description: 'The new secret.', body: secretResponse } },
 } as const
 
 const listDeliveries = {
@@ -69,10 +69,10 @@ const listDeliveries = {
   summary: "Get the deliveries of a job's webhook",
   params: { id: z.string() },
   errors: ['JOB_NOT_FOUND'],
-  answers: {
+  responses: {
     200: {
       description: 'Empty until the job has ended, and for jobs without a webhook.',
-      body: z.object({ items: z.array(deliveryAnswer) }),
+      body: z.object({ items: z.array(deliveryResponse) }),
     },
   },
 } as const

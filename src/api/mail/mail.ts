@@ -12,7 +12,7 @@ const muted = z
   .max(WARNING_KINDS.length)
   .describe('The kinds of mail that you have turned off.')
 
-const mailAnswer = z
+const mailResponse = z
   .object({
     address: textOrNull.describe('Your address; null if Atelier knows none.'),
     readerDomains: textList.describe('The domains to which you may send documents.'),
@@ -34,14 +34,14 @@ const mailAnswer = z
   })
   .meta({ id: 'Mail', description: 'Your settings for mail, and your last mails.' })
 
-export type MailJson = DeepReadonly<z.input<typeof mailAnswer>>
+export type MailJson = DeepReadonly<z.input<typeof mailResponse>>
 
 const getMail = {
   id: 'getMail',
   method: 'get',
   path: '/mail',
   summary: 'Get your settings for mail, and your last mails',
-  answers: { 200: { description: 'The settings and mails.', body: mailAnswer } },
+  responses: { 200: { description: 'The settings and mails.', body: mailResponse } },
 } as const
 
 const chooseMail = {
@@ -50,7 +50,7 @@ const chooseMail = {
   path: '/mail',
   summary: 'Choose which mails you get',
   body: z.strictObject({ muted }),
-  answers: { 204: { description: 'The choice was stored.' } },
+  responses: { 204: { description: 'The choice was stored.' } },
 } as const
 
 export function mailRoutes(

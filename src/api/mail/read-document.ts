@@ -2,7 +2,7 @@ import type { Audit } from '../../audit/audit-event.ts'
 import type { ReadDocument } from '../../deliveries/mail/deliver-mail.ts'
 import { findDocument } from '../../jobs/requests/job-result.ts'
 import type { JobStore } from '../../jobs/job-store.ts'
-import { folderAnswer } from '../files/file-json.ts'
+import { folderResponse } from '../files/file-json.ts'
 import { type FileServers, filesUnavailable } from '../files/file-servers.ts'
 import type { ScheduleStore } from '../../jobs/schedules/schedule-store.ts'
 
@@ -32,7 +32,7 @@ export function documentReader({
     const schedule = job.schedule === null ? undefined : await schedules.get(job.schedule)
     if (schedule && !schedule.request.notify?.documentTo?.includes(reader)) return 'removed reader'
     const entry = await findDocument(job, async (query) => {
-      const { entries } = await fileServers.request(user, folderAnswer, {
+      const { entries } = await fileServers.request(user, folderResponse, {
         operation: 'list',
         ask: { ...FIRST_PAGE, ...query },
       })

@@ -7,7 +7,7 @@ import { isFinal, type Session } from '../../sessions/session.ts'
 import type { Api } from '../api.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 
-export const gpuAnswer = reportedGpu
+export const gpuResponse = reportedGpu
   .extend({
     node: z.string(),
     free: z.boolean(),
@@ -23,7 +23,7 @@ export const gpuAnswer = reportedGpu
   })
   .meta({ id: 'Gpu', description: 'A GPU of a node, with the session or job that has it.' })
 
-export type GpuJson = DeepReadonly<z.input<typeof gpuAnswer>>
+export type GpuJson = DeepReadonly<z.input<typeof gpuResponse>>
 
 type Work = Pick<Session, 'id' | 'user' | 'name' | 'node' | 'jobId'>
 
@@ -64,10 +64,10 @@ const listGpus = {
   method: 'get',
   path: '/gpus',
   summary: 'List the GPUs that your sessions and jobs hold on the nodes',
-  answers: {
+  responses: {
     200: {
       description: 'The GPUs, measured some seconds ago.',
-      body: z.object({ items: z.array(gpuAnswer) }),
+      body: z.object({ items: z.array(gpuResponse) }),
     },
   },
 } as const

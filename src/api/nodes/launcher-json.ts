@@ -4,7 +4,7 @@ import { numberOrNull, optionalText, textList, textOrNull } from '../answer-fiel
 import type { DeepReadonly } from '../deep-readonly.ts'
 
 /** A Launcher job in the API: its identity and state, without the submitted request. */
-export const jobAnswer = z
+export const jobResponse = z
   .object({
     id: z.string().describe('Includes the Launcher cluster, unless that is the default one.'),
     cluster: z.string(),
@@ -26,12 +26,12 @@ export const jobAnswer = z
   .meta({ id: 'LauncherJob', description: 'A job of the Launcher on the node that responds.' })
 
 /** Launcher jobs, and the clusters that did not respond. */
-export const jobsAnswer = z.object({
-  items: z.array(jobAnswer),
+export const jobsResponse = z.object({
+  items: z.array(jobResponse),
   unavailable: textList.describe('Launcher clusters that did not respond; their jobs are missing.'),
 })
 
-export const launcherAnswer = z
+export const launcherResponse = z
   .object({
     status: z
       .enum(['Green', 'Yellow', 'Red'])
@@ -58,7 +58,7 @@ const limit = z.object({
 })
 const named = z.array(z.looseObject({ name: z.string() }))
 
-export const launcherClusterAnswer = z
+export const launcherClusterResponse = z
   .looseObject({
     supportsContainers: z.boolean(),
     queues: textList,
@@ -76,7 +76,7 @@ export const launcherClusterAnswer = z
     description: 'The capabilities of a Launcher cluster, according to its plugin.',
   })
 
-export function jobJson(job: Job): DeepReadonly<z.input<typeof jobAnswer>> {
+export function jobJson(job: Job): DeepReadonly<z.input<typeof jobResponse>> {
   const { id, cluster, name, user, status, statusMessage, exitCode, pid, host, tags } = job
   const { queues = [], submissionTime, lastUpdateTime } = job
   const times = { submissionTime, lastUpdateTime }

@@ -4,11 +4,11 @@ import { JOB_OPERATIONS, JOB_STATUSES } from '../../launcher/service/job.ts'
 import type { LauncherClusters } from '../../launcher/service/launcher.ts'
 import type { Api } from '../api.ts'
 import {
-  jobAnswer,
+  jobResponse,
   jobJson,
-  jobsAnswer,
-  launcherAnswer,
-  launcherClusterAnswer,
+  jobsResponse,
+  launcherResponse,
+  launcherClusterResponse,
 } from './launcher-json.ts'
 import { queryList } from '../request-fields.ts'
 
@@ -29,7 +29,7 @@ const getLauncher = {
   summary: "Get the state of this node's Launcher and its clusters",
   errors: ['LAUNCHER_UNAVAILABLE'],
   administrators: true,
-  answers: { 200: { description: 'The current state.', body: launcherAnswer } },
+  responses: { 200: { description: 'The current state.', body: launcherResponse } },
 } as const
 
 const getLauncherCluster = {
@@ -40,8 +40,11 @@ const getLauncherCluster = {
   params: { name: z.string() },
   errors: ['NOT_FOUND', 'LAUNCHER_UNAVAILABLE'],
   administrators: true,
-  answers: {
-    200: { description: 'The capabilities that the plugin reports.', body: launcherClusterAnswer },
+  responses: {
+    200: {
+      description: 'The capabilities that the plugin reports.',
+      body: launcherClusterResponse,
+    },
   },
 } as const
 
@@ -66,7 +69,7 @@ const listJobs = {
   },
   errors: ['NOT_FOUND', 'LAUNCHER_UNAVAILABLE'],
   administrators: true,
-  answers: { 200: { description: 'The matching jobs.', body: jobsAnswer } },
+  responses: { 200: { description: 'The matching jobs.', body: jobsResponse } },
 } as const
 
 const getJob = {
@@ -77,7 +80,7 @@ const getJob = {
   params: { id: z.string() },
   errors: ['NOT_FOUND', 'LAUNCHER_UNAVAILABLE'],
   administrators: true,
-  answers: { 200: { description: 'The job.', body: jobAnswer } },
+  responses: { 200: { description: 'The job.', body: jobResponse } },
 } as const
 
 const controlJob = {
@@ -91,7 +94,7 @@ const controlJob = {
   body: z.object({ operation: z.enum(JOB_OPERATIONS) }),
   errors: ['NOT_FOUND', 'JOB_STATE', 'LAUNCHER_UNAVAILABLE'],
   administrators: true,
-  answers: { 204: { description: 'Done, or in progress.' } },
+  responses: { 204: { description: 'Done, or in progress.' } },
 } as const
 
 /** Routes for the Launcher of this node and its jobs, for administrators. */

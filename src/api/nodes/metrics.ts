@@ -3,7 +3,7 @@ import Koa from 'koa'
 import { isBearerOf } from '../../auth/bearer.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Log } from '../../log.ts'
-import { errorAnswers } from '../middleware.ts'
+import { errorMiddleware } from '../middleware.ts'
 
 export interface MetricsDeps {
   readonly scrape: { readonly contentType: string; text(): Promise<string> }
@@ -44,7 +44,7 @@ export function metricsRoutes(
 export function metricsApp(deps: MetricsDeps & { readonly log: Log }): Koa {
   const app = new Koa()
   app.silent = true
-  app.use(errorAnswers(deps.log))
+  app.use(errorMiddleware(deps.log))
   const router = new Router()
   metricsRoutes(router, deps, { isOpen: true })
   app.use(router.routes())

@@ -1,8 +1,8 @@
 import { asAtelierError } from '../../errors.ts'
 import type { NodeWatch } from '../../nodes/nodes.ts'
 import type { Api } from '../api.ts'
-import { errorAnswer } from '../error-responses.ts'
-import { nodeJson, nodesAnswer } from './node-json.ts'
+import { errorSchema } from '../error-responses.ts'
+import { nodeJson, nodesResponse } from './node-json.ts'
 
 export interface NodeEventDeps {
   readonly nodeWatch: Pick<NodeWatch, 'listen'>
@@ -15,8 +15,8 @@ const followNodes = {
   path: '/nodes/events',
   summary: "Follow the state of the cluster's nodes",
   events: {
-    nodes: nodesAnswer.describe('All nodes: at once, after each change, and every 2 s.'),
-    problem: errorAnswer.describe(
+    nodes: nodesResponse.describe('All nodes: at once, after each change, and every 2 s.'),
+    problem: errorSchema.describe(
       'Why the nodes cannot be read at the moment. Atelier keeps trying.',
     ),
   },

@@ -6,11 +6,11 @@ import { SESSION_STATES, type Session } from '../../sessions/session.ts'
 import { numberOrNull, optionalText, textList, textOrNull, time } from '../answer-fields.ts'
 import { ideName } from '../sessions/ide-name.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
-import { deadlineAnswer, deadlineJson, type SessionExtras } from '../sessions/session-json.ts'
+import { deadlineResponse, deadlineJson, type SessionExtras } from '../sessions/session-json.ts'
 import { healthOf, NODE_HEALTHS } from '../../nodes/health/node-health.ts'
 
 /** A node as administrators see it. */
-export const nodeAnswer = z
+export const nodeResponse = z
   .object({
     name: z.string(),
     state: z
@@ -19,7 +19,7 @@ export const nodeAnswer = z
         'Failed: the node does not respond. Lost: its lease has expired too, and its sessions are marked as lost. Offline: it shut down normally.',
       ),
     draining: z.boolean().describe('True while it keeps its sessions but gets no new ones.'),
-    deadline: deadlineAnswer
+    deadline: deadlineResponse
       .extend({ passed: z.boolean().describe("True once it has passed, by the database's clock.") })
       .optional()
       .describe(
@@ -82,10 +82,10 @@ export const nodeAnswer = z
   .meta({ id: 'Node', description: 'A node of the cluster.' })
 
 /** All nodes, sorted by name. */
-export const nodesAnswer = z.object({ items: z.array(nodeAnswer) })
+export const nodesResponse = z.object({ items: z.array(nodeResponse) })
 
 /** A session as administrators see it: its owner and state, not its content. */
-export const nodeSessionAnswer = z
+export const nodeSessionResponse = z
   .object({
     id: z.string(),
     user: z.string(),
@@ -99,16 +99,16 @@ export const nodeSessionAnswer = z
   })
   .meta({ id: 'NodeSession', description: 'A session of any user, as administrators see it.' })
 
-export const nodeWorkAnswer = z.object({
-  items: z.array(nodeSessionAnswer),
+export const nodeWorkResponse = z.object({
+  items: z.array(nodeSessionResponse),
   jobs: z.array(
     z.object({ id: z.string(), user: z.string(), name: z.string(), state: z.enum(JOB_STATES) }),
   ),
 })
 
-export type NodeJson = DeepReadonly<z.input<typeof nodeAnswer>>
+export type NodeJson = DeepReadonly<z.input<typeof nodeResponse>>
 
-export type NodeSessionJson = DeepReadonly<z.input<typeof nodeSessionAnswer>>
+export type NodeSessionJson = DeepReadonly<z.input<typeof nodeSessionResponse>>
 
 export function nodeJson(node: NodeView): NodeJson {
   const { deadline, now, memory, gpus, deadAt, fenceProblem } = node

@@ -2,7 +2,13 @@ import { z } from 'zod'
 import type { Nodes } from '../../nodes/nodes.ts'
 import type { Api } from '../api.ts'
 import { lineOfText, queryFlag } from '../request-fields.ts'
-import { nodeAnswer, nodeJson, nodesAnswer, nodeSessionJson, nodeWorkAnswer } from './node-json.ts'
+import {
+  nodeResponse,
+  nodeJson,
+  nodesResponse,
+  nodeSessionJson,
+  nodeWorkResponse,
+} from './node-json.ts'
 import type { SessionExtras } from '../sessions/session-json.ts'
 
 export interface NodeDeps {
@@ -20,7 +26,7 @@ export interface NodeDeps {
 }
 
 const params = { name: z.string() }
-const isNow = { 200: { description: 'The node as it is now.', body: nodeAnswer } }
+const isNow = { 200: { description: 'The node as it is now.', body: nodeResponse } }
 
 const listNodes = {
   id: 'listNodes',
@@ -28,8 +34,8 @@ const listNodes = {
   method: 'get',
   path: '/nodes',
   summary: 'List the nodes of the cluster',
-  answers: {
-    200: { description: 'All nodes, including offline ones.', body: nodesAnswer },
+  responses: {
+    200: { description: 'All nodes, including offline ones.', body: nodesResponse },
   },
 } as const
 
@@ -41,10 +47,10 @@ const listNodeSessions = {
   summary: 'List the sessions of a node, oldest first',
   params,
   errors: ['NODE_NOT_FOUND'],
-  answers: {
+  responses: {
     200: {
       description: 'All sessions, including ended ones, and the jobs that run.',
-      body: nodeWorkAnswer,
+      body: nodeWorkResponse,
     },
   },
 } as const
@@ -81,7 +87,7 @@ const drainNode = {
   params,
   body: drainBody,
   errors: ['NODE_NOT_FOUND'],
-  answers: isNow,
+  responses: isNow,
 } as const
 
 const undrainNode = {
@@ -92,7 +98,7 @@ const undrainNode = {
   summary: 'End the drain: the node gets new sessions again',
   params,
   errors: ['NODE_NOT_FOUND'],
-  answers: isNow,
+  responses: isNow,
 } as const
 
 const declareNodeDead = {
@@ -106,7 +112,7 @@ const declareNodeDead = {
   params,
   query: { force: queryFlag('Also if the server still answers on the network.') },
   errors: ['NODE_NOT_FOUND', 'NODE_ONLINE'],
-  answers: isNow,
+  responses: isNow,
 } as const
 
 const removeNode = {
@@ -118,7 +124,7 @@ const removeNode = {
   description: 'This also declares its server dead, unless that still answers on the network.',
   params,
   errors: ['NODE_NOT_FOUND', 'NODE_ONLINE'],
-  answers: { 204: { description: 'The node is removed. It is added again if it starts.' } },
+  responses: { 204: { description: 'The node is removed. It is added again if it starts.' } },
 } as const
 
 /**

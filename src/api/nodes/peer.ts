@@ -19,7 +19,7 @@ export interface PeerDeps {
   readonly usage: Pick<EventEmitter<{ measured: [] }>, 'on' | 'off'>
   readonly addressesOf: (host: string) => Promise<readonly string[]>
   readonly examination: PeerExamination
-  readonly gossip: Pick<Membership, 'answerProbe'>
+  readonly gossip: Pick<Membership, 'respondToProbe'>
   readonly stopping: AbortSignal
 }
 
@@ -50,7 +50,7 @@ export function peerRoutes({
   })
 
   router.get('/probes/:probe', (ctx) => {
-    const answer = gossip.answerProbe(Buffer.from(String(ctx.params['probe']), 'base64url'))
+    const answer = gossip.respondToProbe(Buffer.from(String(ctx.params['probe']), 'base64url'))
     if (answer === undefined) throw new AtelierError('NOT_FOUND')
     ctx.body = Buffer.from(answer)
   })

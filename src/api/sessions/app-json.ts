@@ -6,7 +6,7 @@ import { textList } from '../answer-fields.ts'
 const least = z.number().nullable()
 
 /** An app as users see it, without its command and variables. */
-export const appAnswer = z
+export const appResponse = z
   .object({
     name: z.string().describe('The value of `ide` for its sessions.'),
     title: z.string(),
@@ -23,7 +23,7 @@ export const appAnswer = z
   })
   .meta({ id: 'App', description: 'A program of this site that runs as a session.' })
 
-export type AppJson = Readonly<z.input<typeof appAnswer>>
+export type AppJson = Readonly<z.input<typeof appResponse>>
 
 export function appJson(name: string, table: AppTable): AppJson {
   const { kind, icon, fields } = table

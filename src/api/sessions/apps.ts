@@ -3,8 +3,8 @@ import type { AppTables } from '../../ides/apps/chosen-app.ts'
 import { isSshOnly } from '../../ides/ssh/ssh-only.ts'
 import type { Limits } from '../../sessions/limits.ts'
 import type { Api } from '../api.ts'
-import { PICTURE_ANSWER, pictureAt } from '../site/picture.ts'
-import { appAnswer, appJson } from './app-json.ts'
+import { PICTURE_RESPONSE, pictureAt } from '../site/picture.ts'
+import { appResponse, appJson } from './app-json.ts'
 
 export interface AppDeps {
   readonly apps: () => AppTables
@@ -19,7 +19,7 @@ const listApps = {
   summary: 'List the apps of this site',
   description:
     'Your limits say which of them you may start. Users who may use SSH also get `ssh`, a session without an IDE.',
-  answers: { 200: { description: 'All apps.', body: z.object({ items: z.array(appAnswer) }) } },
+  responses: { 200: { description: 'All apps.', body: z.object({ items: z.array(appResponse) }) } },
 } as const
 
 const getIcon = {
@@ -29,7 +29,7 @@ const getIcon = {
   summary: 'Get the icon of an app',
   params: { name: z.string() },
   errors: ['NOT_FOUND'],
-  answers: { 200: PICTURE_ANSWER },
+  responses: { 200: PICTURE_RESPONSE },
 } as const
 
 export function appRoutes(api: Api, { apps, userLimits }: AppDeps): void {

@@ -35,7 +35,7 @@ const most = {
 }
 
 /** A Launcher cluster with what the user can choose there. */
-export const clusterAnswer = z
+export const clusterResponse = z
   .object({
     name: z.string(),
     isDefault: z.boolean().describe('True for the cluster of requests that name none.'),
@@ -170,10 +170,10 @@ export function sessionChoiceRoutes(api: Api, deps: ClusterChoiceDeps): void {
       path: '/session-choices',
       summary: 'List where you can start a session',
       errors: ['LAUNCHER_UNAVAILABLE'],
-      answers: {
+      responses: {
         200: {
           description: 'The Launcher clusters.',
-          body: z.object({ clusters: z.array(clusterAnswer) }),
+          body: z.object({ clusters: z.array(clusterResponse) }),
         },
       },
     },

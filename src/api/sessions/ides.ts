@@ -7,7 +7,7 @@ export interface IdeDeps {
   readonly ides: Pick<Ides, 'list' | 'linkProblem'>
 }
 
-const ideAnswer = z
+const ideResponse = z
   .object({
     name: z.enum(IDE_NAMES),
     title: z.string().describe('Display name.'),
@@ -21,9 +21,9 @@ const ideAnswer = z
   .meta({ id: 'Ide', description: 'An IDE and its installation state.' })
 
 /** All IDEs, for the API and its event `ides`. */
-export const idesAnswer = z.object({ items: z.array(ideAnswer) })
+export const idesResponse = z.object({ items: z.array(ideResponse) })
 
-const listAnswer = idesAnswer.extend({
+const listResponse = idesResponse.extend({
   linkProblem: z
     .string()
     .nullable()
@@ -39,7 +39,7 @@ export function ideRoutes(api: Api, { ides }: IdeDeps): void {
       method: 'get',
       path: '/ides',
       summary: 'List the IDEs and their installation state',
-      answers: { 200: { description: 'All IDEs.', body: listAnswer } },
+      responses: { 200: { description: 'All IDEs.', body: listResponse } },
     },
     async () => ({
       status: 200,

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'
 import { dateOrNull } from '../request-fields.ts'
-import { sessionAnswer, type SessionExtras, sessionJson } from './session-json.ts'
+import { sessionResponse, type SessionExtras, sessionJson } from './session-json.ts'
 
 export interface KeepDeps {
   readonly sessions: Sessions
@@ -23,7 +23,7 @@ const keepSession = {
   params: { id: z.string() },
   body: keepBody,
   errors: ['SESSION_NOT_FOUND', 'VERSION_CONFLICT'],
-  answers: { 200: { description: 'The session as it is now.', body: sessionAnswer } },
+  responses: { 200: { description: 'The session as it is now.', body: sessionResponse } },
 } as const
 
 /** `PUT /sessions/:id/keep`: keeps a session until a given time, regardless of its limits. */

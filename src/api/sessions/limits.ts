@@ -9,7 +9,7 @@ import type { DeepReadonly } from '../deep-readonly.ts'
 const ofSession = (what: string) =>
   z.number().nullable().describe(`${what} that a session can use; null for unlimited.`)
 
-const limitsAnswer = z
+const limitsResponse = z
   .object({
     sessions: z.object({
       used: z.int().describe('Your sessions that have not ended, on all nodes.'),
@@ -30,7 +30,7 @@ const limitsAnswer = z
   })
   .meta({ id: 'Limits', description: 'Your limits and current use.' })
 
-export type LimitsJson = DeepReadonly<z.input<typeof limitsAnswer>>
+export type LimitsJson = DeepReadonly<z.input<typeof limitsResponse>>
 
 export interface UserLimitDeps {
   readonly userLimits: Pick<Limits, 'of' | 'idleLimitsOf'>
@@ -42,7 +42,7 @@ const getLimits = {
   method: 'get',
   path: '/limits',
   summary: 'Get your limits and current use',
-  answers: { 200: { description: 'Your limits.', body: limitsAnswer } },
+  responses: { 200: { description: 'Your limits.', body: limitsResponse } },
 } as const
 
 /** `GET /limits`: the user's limits and current use. */

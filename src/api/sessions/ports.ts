@@ -25,7 +25,7 @@ export interface PortDeps {
   readonly appDomain: () => string | undefined
 }
 
-const portAnswer = z
+const portResponse = z
   .object({
     port: z.int(),
     process: z.string().describe('Name of the program that listens.'),
@@ -47,7 +47,7 @@ const audience = {
   users: z.array(z.string()).describe('The users who may open the app.'),
 }
 
-const sharedAnswer = z
+const sharedResponse = z
   .object({ port: z.int(), ...audience })
   .meta({ id: 'SharedPort', description: 'A web app that the owner has opened for others.' })
 
@@ -69,12 +69,12 @@ const listPorts = {
     'NODE_UNREACHABLE',
   ],
   atHolder: true,
-  answers: {
+  responses: {
     200: {
       description: 'The complete list.',
       body: z.object({
-        items: z.array(portAnswer),
-        shared: z.array(sharedAnswer).describe('The web apps that are open for other users.'),
+        items: z.array(portResponse),
+        shared: z.array(sharedResponse).describe('The web apps that are open for other users.'),
         sharing: z
           .enum(['nobody', 'users', 'everyone'])
           .describe(
@@ -103,7 +103,7 @@ const sharePort = {
     })
     .meta({ id: 'PortSharing' }),
   errors: ['SESSION_NOT_FOUND', 'SESSION_ENDED', 'SHARING_NOT_ALLOWED', 'APP_ADDRESS_MISSING'],
-  answers: { 200: { description: 'The app is open for them.', body: sharedAnswer } },
+  responses: { 200: { description: 'The app is open for them.', body: sharedResponse } },
 } as const
 
 const unsharePort = {
@@ -113,7 +113,7 @@ const unsharePort = {
   summary: 'Close a web app for all other users at once',
   params: ofPort,
   errors: ['SESSION_NOT_FOUND'],
-  answers: { 204: { description: 'Only the owner can open the app.' } },
+  responses: { 204: { description: 'Only the owner can open the app.' } },
 } as const
 
 const listSharedApps = {
@@ -121,7 +121,7 @@ const listSharedApps = {
   method: 'get',
   path: '/shared-apps',
   summary: 'List the web apps that other users have opened for you',
-  answers: {
+  responses: {
     200: {
       description: 'The complete list, sorted by owner.',
       body: z.object({

@@ -7,7 +7,7 @@ export interface ProfileDeps {
   readonly profiles: Pick<Profiles, 'list'>
 }
 
-const profileAnswer = z
+const profileResponse = z
   .object({
     name: z.string().describe('The identifier to use in requests.'),
     title: z.string().describe('The name shown to users.'),
@@ -30,10 +30,10 @@ export function profileRoutes(api: Api, { profiles }: ProfileDeps): void {
       method: 'get',
       path: '/profiles',
       summary: 'List the resource profiles for sessions; the first is the default',
-      answers: {
+      responses: {
         200: {
           description: 'The complete list.',
-          body: z.object({ items: z.array(profileAnswer) }),
+          body: z.object({ items: z.array(profileResponse) }),
         },
       },
     },

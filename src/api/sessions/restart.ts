@@ -8,7 +8,7 @@ import {
   etagOf,
   etagsHeader,
   preconditionOf,
-  sessionAnswer,
+  sessionResponse,
   type SessionExtras,
   sessionJson,
 } from './session-json.ts'
@@ -48,12 +48,12 @@ const restartSession = {
     'NO_NODE',
     'GPUS_IN_USE',
   ],
-  answers: {
+  responses: {
     202: {
       description:
         'The session, in state Starting. A lost session starts on another server if one is available.',
       headers: { ETag: 'The version of the session, in quotes.' },
-      body: sessionAnswer,
+      body: sessionResponse,
     },
   },
 } as const
@@ -66,7 +66,7 @@ const moveSession = {
   description: 'The session stops, and starts again on another node with the same id and URL.',
   params: { id: z.string() },
   errors: ['SESSION_NOT_FOUND', 'SESSION_ENDED', 'SESSION_NOT_MOVABLE', 'VERSION_CONFLICT'],
-  answers: { 202: { description: 'The session, in state Stopping.', body: sessionAnswer } },
+  responses: { 202: { description: 'The session, in state Stopping.', body: sessionResponse } },
 } as const
 
 /** Routes that start a session again: after its end, or on another node before a maintenance. */

@@ -11,7 +11,7 @@ export interface RunningDeps {
   readonly usage: Pick<Usage, 'of'>
 }
 
-const runningAnswer = z
+const runningResponse = z
   .object({
     notebooks: textList.describe(
       'Paths of the notebooks and consoles whose kernel is busy, as the IDE names them.',
@@ -31,7 +31,7 @@ const getRunning = {
   params: { id: z.string() },
   errors: ['SESSION_NOT_FOUND', 'SESSION_MOVED', 'SESSION_LOST', 'NODE_UNREACHABLE'],
   atHolder: true,
-  answers: { 200: { description: 'What a stop would end.', body: runningAnswer } },
+  responses: { 200: { description: 'What a stop would end.', body: runningResponse } },
 } as const
 
 /** `GET /sessions/:id/running`: tells what runs in a session, before its owner stops it. */

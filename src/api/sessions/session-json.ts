@@ -13,7 +13,7 @@ import type { DeepReadonly } from '../deep-readonly.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'
 import { lineOfText } from '../request-fields.ts'
 import { type ClusterOutlook, NO_OUTLOOK, type Outlook, outlookFields } from './cluster-outlook.ts'
-import { usedProgramAnswer } from './versions.ts'
+import { usedProgramResponse } from './versions.ts'
 
 /** Session fields that change without a new version. */
 const times = {
@@ -27,7 +27,7 @@ const times = {
     .describe('Why it will be stopped: idle, or too old.'),
 }
 
-export const deadlineAnswer = z.object({
+export const deadlineResponse = z.object({
   at: time.describe('When the sessions and jobs on the node are stopped.'),
   reason: textOrNull.describe('What the administrator has said about it.'),
 })
@@ -37,7 +37,7 @@ export function deadlineJson({ at, reason }: Deadline) {
 }
 
 /** A session as its owner sees it. */
-export const sessionAnswer = z
+export const sessionResponse = z
   .object({
     id: z.string(),
     user: z.string().describe('The owner.'),
@@ -52,7 +52,7 @@ export const sessionAnswer = z
     python: textOrNull.describe('The id of the chosen Python; null for the default.'),
     r: textOrNull.describe('The id of the chosen R; null for the default.'),
     programs: z
-      .array(usedProgramAnswer)
+      .array(usedProgramResponse)
       .optional()
       .describe(
         'The Python and R of its terminals, and of notebooks outside of projects. Missing until it has become ready.',
@@ -76,7 +76,7 @@ export const sessionAnswer = z
       'Set if other accounts of its host can use its app. `reason` has the warning.',
     ),
     suspended: trueOrMissing.describe('Set while its Launcher cluster has suspended it.'),
-    maintenance: deadlineAnswer
+    maintenance: deadlineResponse
       .extend({
         keeps: z.string().describe('What the stop keeps and what not, in sentences.'),
         canMove: z.boolean().describe('True if another node would take the session now.'),
@@ -114,8 +114,8 @@ export const sessionAnswer = z
   })
   .meta({ id: 'Session', description: 'One running IDE of one user.' })
 
-/** `sessionAnswer` as a type. It leaves out internal fields: epoch, job and location. */
-export type SessionJson = DeepReadonly<z.input<typeof sessionAnswer>>
+/** `sessionResponse` as a type. It leaves out internal fields: epoch, job and location. */
+export type SessionJson = DeepReadonly<z.input<typeof sessionResponse>>
 
 /** Values in memory that the API adds to the stored session. */
 export interface SessionExtras {

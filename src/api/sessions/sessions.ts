@@ -27,7 +27,7 @@ import {
 import { stopSessionFor } from '../stops.ts'
 import {
   renameBody,
-  sessionAnswer,
+  sessionResponse,
   type SessionExtras,
   sessionJson,
   startBody,
@@ -67,7 +67,7 @@ const listSessions = {
     cursor: z.string().max(500).optional().describe('The `next` value of the previous page.'),
   },
   errors: ['ADMINISTRATORS_ONLY'],
-  answers: { 200: pageOf(sessionAnswer) },
+  responses: { 200: pageOf(sessionResponse) },
 } as const
 
 const startSession = {
@@ -93,7 +93,7 @@ const startSession = {
     'GPUS_IN_USE',
     'LAUNCHER_UNAVAILABLE',
   ],
-  answers: {
+  responses: {
     201: {
       description: 'The new session, in state Starting.',
       headers: {
@@ -102,7 +102,7 @@ const startSession = {
         'Idempotency-Replayed':
           '`true` if an earlier request with the same key started the session.',
       },
-      body: sessionAnswer,
+      body: sessionResponse,
     },
   },
 } as const
@@ -119,8 +119,8 @@ const getSession = {
       .describe('Return the session only if its ETag differs.'),
   },
   errors: ['SESSION_NOT_FOUND'],
-  answers: {
-    200: { description: 'The session.', headers: ETAG, body: sessionAnswer },
+  responses: {
+    200: { description: 'The session.', headers: ETAG, body: sessionResponse },
     304: { description: 'The session still has the version in If-None-Match.', headers: ETAG },
   },
 } as const
@@ -134,8 +134,8 @@ const renameSession = {
   headers: { 'if-match': ifMatch },
   body: renameBody,
   errors: ['SESSION_NOT_FOUND', 'VERSION_CONFLICT', 'PRECONDITION_FAILED'],
-  answers: {
-    200: { description: 'The session as it is now.', headers: ETAG, body: sessionAnswer },
+  responses: {
+    200: { description: 'The session as it is now.', headers: ETAG, body: sessionResponse },
   },
 } as const
 
@@ -152,11 +152,11 @@ const stopSession = {
   },
   headers: { 'if-match': ifMatch },
   errors: ['SESSION_NOT_FOUND', 'VERSION_CONFLICT', 'PRECONDITION_FAILED'],
-  answers: {
+  responses: {
     202: {
       description: 'The session, in state Stopping, or Stopped if its server is lost.',
       headers: ETAG,
-      body: sessionAnswer,
+      body: sessionResponse,
     },
     204: { description: 'The session had already ended and was removed.' },
   },

@@ -5,7 +5,7 @@ import { type Limits, requireSsh } from '../../sessions/limits.ts'
 import { isFinal } from '../../sessions/session.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'
-import { sessionAnswer, type SessionExtras, sessionJson } from './session-json.ts'
+import { sessionResponse, type SessionExtras, sessionJson } from './session-json.ts'
 
 export interface SshHostDeps {
   readonly sessions: Pick<Sessions, 'listSessions' | 'lookUp'>
@@ -22,7 +22,7 @@ const getSshHost = {
     'The name is the id of a session, its name, or its name in lower case with hyphens between the words. A session that runs wins over one that has ended.',
   params: { name: z.string().max(200) },
   errors: ['SSH_NOT_ALLOWED', 'SESSION_NOT_FOUND', 'SESSION_AMBIGUOUS'],
-  answers: { 200: { description: 'The session.', body: sessionAnswer } },
+  responses: { 200: { description: 'The session.', body: sessionResponse } },
 } as const
 
 export function sshHostRoutes(api: Api, { sessions, userLimits, extras }: SshHostDeps): void {

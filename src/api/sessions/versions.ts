@@ -9,7 +9,7 @@ export interface VersionDeps {
   readonly versions: Pick<Versions, 'list' | 'addKernel'>
 }
 
-const versionAnswer = z
+const versionResponse = z
   .object({
     id: z.string().describe('The identifier to use in requests.'),
     language: z.enum(['python', 'r']),
@@ -35,7 +35,7 @@ const versionAnswer = z
   .meta({ id: 'Version', description: 'A Python or R version for sessions.' })
 
 /** The Python or R that a session or job runs, in the API. */
-export const usedProgramAnswer = z
+export const usedProgramResponse = z
   .object({
     language: z.enum(['python', 'r']),
     version: z.string().describe('For example 3.12.1.'),
@@ -54,7 +54,7 @@ const addKernel = {
     })
     .meta({ id: 'AddKernel', description: 'The Python that gets ipykernel.' }),
   errors: ['VERSION_UNUSABLE', 'LAUNCHER_UNAVAILABLE'],
-  answers: { 200: { description: 'The Python, which has a kernel now.', body: versionAnswer } },
+  responses: { 200: { description: 'The Python, which has a kernel now.', body: versionResponse } },
 } as const
 
 /**
@@ -77,10 +77,10 @@ export function versionRoutes(api: Api, { versions }: VersionDeps): void {
         rescan: queryFlag('`true` to search again instead of using results from the last minute.'),
       },
       errors: ['LAUNCHER_UNAVAILABLE'],
-      answers: {
+      responses: {
         200: {
           description: 'The complete list.',
-          body: z.object({ items: z.array(versionAnswer) }),
+          body: z.object({ items: z.array(versionResponse) }),
         },
       },
     },

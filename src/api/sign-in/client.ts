@@ -14,7 +14,7 @@ const getClient = {
   method: 'get',
   path: '/client',
   summary: 'Download the client for your own computer',
-  answers: {
+  responses: {
     200: { description: 'The client.', texts: { 'text/javascript': 'A program for Node.' } },
   },
 } as const
@@ -32,7 +32,7 @@ const allowClient = {
     key: z.string().max(1000).describe("The client's public RSA key: SPKI in base64url."),
   }),
   errors: ['TOO_MANY_TOKENS'],
-  answers: {
+  responses: {
     201: {
       description: 'The token, encrypted so that it can pass through a URL.',
       body: z.object({ code: z.string().describe('RSA-OAEP with SHA-256, in base64url.') }),
@@ -45,7 +45,7 @@ const revokeOwnToken = {
   method: 'delete',
   path: '/client/token',
   summary: 'Revoke the API token of this request',
-  answers: { 204: { description: 'The token was revoked, or the request has none.' } },
+  responses: { 204: { description: 'The token was revoked, or the request has none.' } },
 } as const
 
 /** Routes that give users the client for their own computers, and sign it in and out. */

@@ -2,9 +2,9 @@ import { z } from 'zod'
 import { ROLES } from '../../auth/account-access.ts'
 import { RIGHTS } from '../../config/tables/roles-table.ts'
 import { textList, time, trueOrMissing } from '../answer-fields.ts'
-import { waysAnswer } from './sign-in-ways.ts'
+import { waysResponse } from './sign-in-ways.ts'
 
-export const meAnswer = z.object({
+export const meResponse = z.object({
   user: z.string(),
   role: z
     .enum(ROLES)
@@ -16,7 +16,7 @@ export const meAnswer = z.object({
     .describe('The rights over other users. A token needs the scope "admin" for them.'),
   host: z.string().describe('The name of the node.'),
   version: z.string().describe('The Atelier version.'),
-  signIn: waysAnswer,
+  signIn: waysResponse,
   hasCredentials: trueOrMissing.describe('Set if the site offers credentials.'),
   hasMail: trueOrMissing.describe('Set if the site sends mail.'),
   accessEndsAt: time
@@ -31,4 +31,4 @@ export const meAnswer = z.object({
     ),
 })
 
-export type MeJson = Readonly<z.input<typeof meAnswer>>
+export type MeJson = Readonly<z.input<typeof meResponse>>

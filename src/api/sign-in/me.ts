@@ -4,7 +4,7 @@ import type { LiveConfig } from '../../config/live-config.ts'
 import { RIGHTS } from '../../config/tables/roles-table.ts'
 import type { Api } from '../api.ts'
 import { reachOf } from '../others.ts'
-import { meAnswer } from './me-json.ts'
+import { meResponse } from './me-json.ts'
 import { type SignInWays, withProvider } from './sign-in-ways.ts'
 
 export interface MeDeps {
@@ -16,7 +16,7 @@ export interface MeDeps {
   readonly homeOf: (user: string) => Promise<string>
 }
 
-const homeAnswer = z.object({
+const homeResponse = z.object({
   path: z.string().describe('The absolute path for which `~` stands.'),
 })
 
@@ -29,7 +29,7 @@ export function meRoutes(api: Api, { host, live, version, ways, accounts, homeOf
       method: 'get',
       path: '/me',
       summary: 'Get the signed-in user and the server',
-      answers: { 200: { description: 'The user and the server.', body: meAnswer } },
+      responses: { 200: { description: 'The user and the server.', body: meResponse } },
     },
     (request) => ({
       status: 200,
@@ -57,7 +57,7 @@ export function meRoutes(api: Api, { host, live, version, ways, accounts, homeOf
       method: 'get',
       path: '/me/home',
       summary: 'Get the path of your home directory',
-      answers: { 200: { description: 'The home directory.', body: homeAnswer } },
+      responses: { 200: { description: 'The home directory.', body: homeResponse } },
     },
     async ({ user }) => ({ status: 200, body: { path: await homeOf(user) } }),
   )

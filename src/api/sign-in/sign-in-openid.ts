@@ -39,7 +39,7 @@ const nextBody = z
 export const BEGINNING = {
   body: nextBody,
   errors: ['SIGN_IN_OTHERWISE', 'SIGN_IN_UNAVAILABLE'],
-  answers: {
+  responses: {
     200: {
       description: 'The page that the browser must open next.',
       headers: { 'Set-Cookie': 'The encrypted state of this attempt.' },
@@ -59,7 +59,7 @@ export const FINISHING = {
     'DATABASE_UNAVAILABLE',
     'NAME_SERVICE_UNAVAILABLE',
   ],
-  answers: {
+  responses: {
     204: { description: 'Signed in.', headers: { 'Set-Cookie': 'The sign-in cookie.' } },
   },
 } as const

@@ -75,7 +75,7 @@ export function passwordRoutes(api: Api, deps: PasswordDeps): void {
       },
       body: passwordBody,
       errors: STEP_ERRORS,
-      answers: STEP_ANSWERS,
+      responses: STEP_ANSWERS,
     },
     ({ body, query, ctx }) => {
       const remoteHost = clientOf(ctx.req).address
@@ -95,7 +95,7 @@ export function passwordRoutes(api: Api, deps: PasswordDeps): void {
       body: answerBody,
       forward: atFirstNode(deps),
       errors: [...STEP_ERRORS, 'SIGN_IN_TIMED_OUT', 'NODE_UNREACHABLE'],
-      answers: STEP_ANSWERS,
+      responses: STEP_ANSWERS,
     },
     ({ body, ctx }) => respond(ctx, deps, body.user, () => launcher.answerPrompt(body)),
   )

@@ -27,7 +27,7 @@ export function proxiedRoutes(api: Api, deps: ProxiedDeps): void {
         'SIGN_IN_OTHERWISE',
         'NAME_SERVICE_UNAVAILABLE',
       ],
-      answers: SIGNED_IN,
+      responses: SIGNED_IN,
     },
     async ({ ctx }) => {
       if (ways().method !== 'proxied') throw new AtelierError('SIGN_IN_OTHERWISE')

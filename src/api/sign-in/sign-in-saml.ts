@@ -27,7 +27,7 @@ const getMetadata = {
   summary: 'Get the SAML metadata of this server',
   description: 'Administrators register Atelier with it at the identity provider.',
   errors: ['SIGN_IN_OTHERWISE', 'SIGN_IN_UNAVAILABLE'],
-  answers: {
+  responses: {
     200: { description: 'The metadata.', texts: { [METADATA_TYPE]: 'An EntityDescriptor.' } },
   },
 } as const

@@ -5,7 +5,7 @@ import { SIGN_IN_METHODS } from '../../config/tables/auth-table.ts'
 import type { Log } from '../../log.ts'
 import { textOrNull } from '../answer-fields.ts'
 
-export const waysAnswer = z
+export const waysResponse = z
   .object({
     method: z
       .enum(SIGN_IN_METHODS)
@@ -20,7 +20,7 @@ export const waysAnswer = z
   })
   .meta({ id: 'SignInWays', description: 'How users sign in.' })
 
-export type SignInWays = Readonly<z.input<typeof waysAnswer>>
+export type SignInWays = Readonly<z.input<typeof waysResponse>>
 
 /** The path that ends the sign-in at the identity provider too, below /api/v1. */
 export const PROVIDER_SIGN_OUT = '/sign-in/openid/sign-out'

@@ -5,7 +5,7 @@ import { ownCommand } from '../../system/own-command.ts'
 import type { Api } from '../api.ts'
 import type { FailureLimit } from '../rate-limit.ts'
 import { type OpenIdDeps, openIdRoutes } from './sign-in-openid.ts'
-import { arrivalOf, waysAnswer, withProvider } from './sign-in-ways.ts'
+import { arrivalOf, waysResponse, withProvider } from './sign-in-ways.ts'
 import { openIdSignOutRoutes } from './sign-out-openid.ts'
 
 /** Dependencies of sign-in with a link, and at an identity provider. */
@@ -33,7 +33,7 @@ export function signInRoutes(api: Api, deps: LinkDeps & { failures: FailureLimit
       method: 'get',
       path: '/sign-in',
       summary: 'Get the sign-in method',
-      answers: { 200: { description: 'The sign-in method of this server.', body: waysAnswer } },
+      responses: { 200: { description: 'The sign-in method of this server.', body: waysResponse } },
     },
     ({ ctx }) => {
       ctx.set('Cache-Control', 'no-store')
@@ -54,7 +54,7 @@ export function signInRoutes(api: Api, deps: LinkDeps & { failures: FailureLimit
         'TOO_MANY_REQUESTS',
         'NAME_SERVICE_UNAVAILABLE',
       ],
-      answers: SIGNED_IN,
+      responses: SIGNED_IN,
     },
     async ({ body, ctx }) => {
       const user = await failures.guard(ctx, () => signInLinks.redeem(body.token))

@@ -24,7 +24,7 @@ const signOutAtProvider = {
   summary: 'Sign out at the identity provider',
   description: 'For browsers. It does not end the sign-in here.',
   errors: ['SIGN_IN_OTHERWISE'],
-  answers: {
+  responses: {
     200: {
       description: 'The ID token is too long for an address.',
       texts: { 'text/html': 'A form that sends itself to the sign-out page of the provider.' },
@@ -44,7 +44,7 @@ const signOutByProvider = {
   description: 'For the provider: OpenID Connect Back-Channel Logout 1.0.',
   upload: 'A form (application/x-www-form-urlencoded) with the field logout_token.',
   errors: ['BAD_REQUEST', 'SIGN_IN_OTHERWISE', 'SIGN_IN_UNAVAILABLE', 'DATABASE_UNAVAILABLE'],
-  answers: { 200: { description: 'The sign-ins have ended on all nodes.' } },
+  responses: { 200: { description: 'The sign-ins have ended on all nodes.' } },
 } as const
 
 /** Routes that end a sign-in at the identity provider, and that let the provider end one here. */

@@ -37,7 +37,7 @@ export function signOutRoutes(api: Api, deps: SignOutDeps): void {
       description:
         'Within seconds, every node rejects the cookie and closes the connections that were opened with it.',
       body: signOutBody,
-      answers: {
+      responses: {
         204: { description: 'Signed out.', headers: { 'Set-Cookie': 'Deletes the cookie.' } },
       },
     },

@@ -19,7 +19,7 @@ export const createTokenBody = z
   .meta({ id: 'CreateToken', description: 'A new API token.' })
 
 /** An API token in the list, without the token itself. */
-export const tokenAnswer = z
+export const tokenResponse = z
   .object({
     id: z.string(),
     name: z.string(),
@@ -30,7 +30,7 @@ export const tokenAnswer = z
   })
   .meta({ id: 'Token', description: 'An API token, without the token itself.' })
 
-export const createdTokenAnswer = tokenAnswer
+export const createdTokenResponse = tokenResponse
   .extend({ token: z.string().describe('The token. It is shown only once; keep it secret.') })
   .meta({ id: 'CreatedToken', description: 'A newly created API token.' })
 

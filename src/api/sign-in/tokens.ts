@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { ApiTokens } from '../../auth/api-tokens.ts'
 import type { Api } from '../api.ts'
-import { createdTokenAnswer, createTokenBody, tokenAnswer, tokenJson } from './token-json.ts'
+import { createdTokenResponse, createTokenBody, tokenResponse, tokenJson } from './token-json.ts'
 
 export interface TokenDeps {
   readonly apiTokens: Pick<ApiTokens, 'listTokens' | 'createToken' | 'revokeToken'>
@@ -12,10 +12,10 @@ const listTokens = {
   method: 'get',
   path: '/tokens',
   summary: 'List your API tokens, oldest first',
-  answers: {
+  responses: {
     200: {
       description: 'All tokens, including those that expired in the last 30 days.',
-      body: z.object({ items: z.array(tokenAnswer) }),
+      body: z.object({ items: z.array(tokenResponse) }),
     },
   },
 } as const
@@ -31,8 +31,8 @@ const createToken = {
     'A token can only create tokens with its own scopes that expire no later than it does.',
   body: createTokenBody,
   errors: ['TOO_MANY_TOKENS'],
-  answers: {
-    201: { description: 'The new token, which is shown only once.', body: createdTokenAnswer },
+  responses: {
+    201: { description: 'The new token, which is shown only once.', body: createdTokenResponse },
   },
 } as const
 
@@ -43,7 +43,7 @@ const revokeToken = {
   summary: 'Revoke an API token',
   params: { id: z.string() },
   errors: ['TOKEN_NOT_FOUND'],
-  answers: { 204: { description: 'The token was revoked.' } },
+  responses: { 204: { description: 'The token was revoked.' } },
 } as const
 
 export function tokenRoutes(api: Api, { apiTokens }: TokenDeps): void {

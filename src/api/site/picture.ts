@@ -2,7 +2,7 @@ import { open } from 'node:fs/promises'
 import { AtelierError } from '../../errors.ts'
 
 /** Describes the response with a picture from the configuration. */
-export const PICTURE_ANSWER = {
+export const PICTURE_RESPONSE = {
   description: 'The picture.',
   texts: { 'image/svg+xml': 'A drawing.', 'image/png': 'A picture.' },
 } as const

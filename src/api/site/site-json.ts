@@ -1,6 +1,6 @@
 import { z } from 'zod'
 
-export const siteAnswer = z
+export const siteResponse = z
   .object({
     name: z.string(),
     logoUrl: z.string().nullable().describe('Null for the logo of Atelier.'),
@@ -11,7 +11,7 @@ export const siteAnswer = z
   })
   .meta({ id: 'Site', description: 'The name and look of this installation.' })
 
-export const termsAnswer = z.object({
+export const termsResponse = z.object({
   terms: z
     .object({
       version: z.string(),
@@ -22,5 +22,5 @@ export const termsAnswer = z.object({
     .describe('Null if the site has no terms of use.'),
 })
 
-export type SiteJson = Readonly<z.input<typeof siteAnswer>>
-export type TermsJson = Readonly<z.input<typeof termsAnswer>>
+export type SiteJson = Readonly<z.input<typeof siteResponse>>
+export type TermsJson = Readonly<z.input<typeof termsResponse>>

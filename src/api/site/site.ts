@@ -3,8 +3,8 @@ import type { Terms } from '../../auth/terms.ts'
 import type { Config } from '../../config.ts'
 import { type AuditedDeps, recordRequest } from '../admin/audited-requests.ts'
 import type { Api } from '../api.ts'
-import { PICTURE_ANSWER, pictureAt } from './picture.ts'
-import { siteAnswer, termsAnswer } from './site-json.ts'
+import { PICTURE_RESPONSE, pictureAt } from './picture.ts'
+import { siteResponse, termsResponse } from './site-json.ts'
 
 export interface SiteDeps extends AuditedDeps {
   readonly live: { readonly config: Pick<Config, 'site'> }
@@ -16,7 +16,7 @@ const getSite = {
   method: 'get',
   path: '/site',
   summary: 'Get the name and look of this site',
-  answers: { 200: { description: 'The site.', body: siteAnswer } },
+  responses: { 200: { description: 'The site.', body: siteResponse } },
 } as const
 
 const getLogo = {
@@ -25,7 +25,7 @@ const getLogo = {
   path: '/site/logo',
   summary: 'Get the logo of this site',
   errors: ['NOT_FOUND'],
-  answers: { 200: PICTURE_ANSWER },
+  responses: { 200: PICTURE_RESPONSE },
 } as const
 
 const getTerms = {
@@ -33,7 +33,7 @@ const getTerms = {
   method: 'get',
   path: '/site/terms',
   summary: 'Get the terms of use, and whether you have accepted them',
-  answers: { 200: { description: 'The terms.', body: termsAnswer } },
+  responses: { 200: { description: 'The terms.', body: termsResponse } },
 } as const
 
 const acceptTerms = {
@@ -44,7 +44,7 @@ const acceptTerms = {
   description: 'Needs a signed-in browser, because a program cannot accept them for you.',
   body: z.strictObject({ version: z.string().describe('The version that you have read.') }),
   errors: ['VERSION_CONFLICT', 'TERMS_NOT_ACCEPTED'],
-  answers: { 204: { description: 'You have accepted this version.' } },
+  responses: { 204: { description: 'You have accepted this version.' } },
 } as const
 
 /** Routes for the site's name, logo and terms of use. */

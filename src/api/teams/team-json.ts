@@ -27,7 +27,7 @@ const FIXED_BY_COPY: ReadonlySet<UnchangedReason> = new Set(['linked', 'reader',
 
 export const role = z.enum(TEAM_ROLES)
 
-export const teamAnswer = z.object({
+export const teamResponse = z.object({
   name: z.string(),
   path: z.string(),
   role: role.nullable().describe('Your role.'),
@@ -56,9 +56,9 @@ export const teamAnswer = z.object({
 })
 
 /** A team as the API returns it. */
-export type TeamJson = z.infer<typeof teamAnswer>
+export type TeamJson = z.infer<typeof teamResponse>
 
-export const adoptionAnswer = teamAnswer
+export const adoptionResponse = teamResponse
   .pick({ path: true, members: true, unchanged: true })
   .extend({
     checked: z.int().describe('The number of files and folders.'),
@@ -67,7 +67,7 @@ export const adoptionAnswer = teamAnswer
   })
 
 /** The preview of an adoption as the API returns it. */
-export type AdoptionJson = z.infer<typeof adoptionAnswer>
+export type AdoptionJson = z.infer<typeof adoptionResponse>
 
 export function teamJson(
   directory: string,

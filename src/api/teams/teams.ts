@@ -10,7 +10,7 @@ import type { Api } from '../api.ts'
 import { type Caller, reachOf, requireAdministrator } from '../others.ts'
 import { queryFlag } from '../request-fields.ts'
 import type { SignedIn } from '../sign-in/signed-in.ts'
-import { adoptionAnswer, adoptionJson, role, teamAnswer, teamJson } from './team-json.ts'
+import { adoptionResponse, adoptionJson, role, teamResponse, teamJson } from './team-json.ts'
 
 /** Dependencies of the routes for teams. */
 export interface TeamRouteDeps {
@@ -29,10 +29,10 @@ const listTeams = {
   summary: 'List your team folders',
   query: { all: queryFlag('For administrators: all teams.') },
   errors: ['ADMINISTRATORS_ONLY'],
-  answers: {
+  responses: {
     200: {
       description: 'The teams.',
-      body: z.object({ mayCreate: z.boolean(), items: z.array(teamAnswer) }),
+      body: z.object({ mayCreate: z.boolean(), items: z.array(teamResponse) }),
     },
   },
 } as const
@@ -42,7 +42,7 @@ const change = {
   fromSessions: true,
   params: { team: teamName },
   errors: ['TEAM_NOT_FOUND', 'TEAM_REFUSED'],
-  answers: { 200: { description: 'The team.', body: teamAnswer } },
+  responses: { 200: { description: 'The team.', body: teamResponse } },
 } as const
 
 const createTeam = {
@@ -53,7 +53,7 @@ const createTeam = {
   fromSessions: true,
   body: z.object({ name: teamName }),
   errors: ['TEAM_REFUSED', 'TEAM_EXISTS', 'TEAM_FOLDER', 'LAUNCHER_UNAVAILABLE'],
-  answers: { 201: change.answers[200] },
+  responses: { 201: change.responses[200] },
 } as const
 
 const removeMember = {
@@ -105,7 +105,7 @@ const previewAdoption = {
   method: 'get',
   summary: "Show what the adoption of a group's folder would change",
   query: { owner },
-  answers: { 200: { description: 'The preview.', body: adoptionAnswer } },
+  responses: { 200: { description: 'The preview.', body: adoptionResponse } },
 } as const
 
 const adoptFolder = {
@@ -114,7 +114,7 @@ const adoptFolder = {
   method: 'post',
   summary: "Make a group's folder in the directory of teams a team folder",
   body: z.object({ owner }),
-  answers: createTeam.answers,
+  responses: createTeam.responses,
 } as const
 
 const deleteTeam = {
@@ -125,7 +125,7 @@ const deleteTeam = {
   summary: 'Delete an empty team folder',
   description: 'Its bin must be empty too. Only you can use the name again.',
   errors: [...change.errors, 'TEAM_FOLDER', 'LAUNCHER_UNAVAILABLE'],
-  answers: { 204: { description: 'The folder is gone.' } },
+  responses: { 204: { description: 'The folder is gone.' } },
 } as const
 
 /** Routes to create team folders and manage their members. */

@@ -23,7 +23,7 @@ const exportUser = {
   summary: 'Export what Atelier stores about a user',
   params: USER_PARAMS,
   errors: ['USER_NOT_FOUND'],
-  answers: {
+  responses: {
     200: {
       description: 'The records of the user, without secrets, files and the output of jobs.',
       headers: { 'Content-Disposition': 'The file name.' },
@@ -42,7 +42,7 @@ const eraseUser = {
     'Usage and the audit log keep their figures and actions under a pseudonym. A lock ends too. Files in the home directory stay.',
   params: USER_PARAMS,
   errors: ['USER_NOT_FOUND', 'USER_HAS_ACCESS', 'USER_HAS_WORK', 'NAME_SERVICE_UNAVAILABLE'],
-  answers: {
+  responses: {
     200: {
       description: 'The user was erased.',
       body: z.object({

@@ -13,7 +13,7 @@ const getSessionLog = {
   description: 'The audit log records each request.',
   params: { ...USER_PARAMS, id: z.string() },
   errors: ['SESSION_NOT_FOUND'],
-  answers: {
+  responses: {
     200: {
       description: 'Why the session has failed.',
       body: z.object({

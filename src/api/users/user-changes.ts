@@ -10,7 +10,7 @@ import type { Api } from '../api.ts'
 import { requireReach } from '../others.ts'
 import { stopJobFor, stopSessionFor } from '../stops.ts'
 import { leftHomes, type LeftHomesDeps } from './left-homes.ts'
-import { userDetailsAnswer } from './user-json.ts'
+import { userDetailsResponse } from './user-json.ts'
 import { detailsOf, USER_PARAMS, type UserDeps, workOf } from './users.ts'
 import { renameWarnings } from '../../auth/users/rename.ts'
 import type { LiveConfig } from '../../config/live-config.ts'
@@ -26,7 +26,7 @@ const ofUser = {
   administrators: true,
   params: USER_PARAMS,
   errors: ['USER_NOT_FOUND'],
-  answers: { 200: { description: 'The user as it is now.', body: userDetailsAnswer } },
+  responses: { 200: { description: 'The user as it is now.', body: userDetailsResponse } },
 } as const
 
 const lockUser = {
@@ -114,7 +114,7 @@ const releaseUser = {
     .meta({ id: 'ReleaseUser' })
     .optional(),
   errors: ['USER_NOT_FOUND', 'USER_HAS_WORK', 'USER_HAS_ACCESS'],
-  answers: {
+  responses: {
     200: {
       description: 'The name is free.',
       body: z.object({
@@ -136,7 +136,7 @@ const revokeUserToken = {
   summary: 'Revoke an API token of a user',
   params: { ...USER_PARAMS, id: z.string() },
   errors: ['TOKEN_NOT_FOUND'],
-  answers: { 204: { description: 'The token was revoked.' } },
+  responses: { 204: { description: 'The token was revoked.' } },
 } as const
 
 /** Routes with which administrators end the access of users, and hand names over. */

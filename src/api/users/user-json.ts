@@ -4,9 +4,9 @@ import type { UserStanding } from '../../auth/users/user-access.ts'
 import { isFormerName, NO_ACCOUNT, OBSTACLES, type User } from '../../auth/users/user.ts'
 import { optionalText, textOrNull, time } from '../answer-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
-import { tokenAnswer } from '../sign-in/token-json.ts'
+import { tokenResponse } from '../sign-in/token-json.ts'
 
-export const userAnswer = z
+export const userResponse = z
   .object({
     name: z.string(),
     access: z
@@ -53,7 +53,7 @@ export const userAnswer = z
 const work = z.object({ id: z.string(), name: textOrNull, state: z.string() })
 
 /** A user with all that belongs to the user. */
-export const userDetailsAnswer = userAnswer
+export const userDetailsResponse = userResponse
   .extend({
     roles: z.array(z.string()).describe('The roles that the configuration gives the user.'),
     warnings: z
@@ -66,16 +66,16 @@ export const userDetailsAnswer = userAnswer
       .array(work.omit({ state: true }).extend({ ide: z.string(), reason: textOrNull, at: time }))
       .describe('Those that the user has not removed or started again.'),
     jobs: z.array(work).describe('Those that have not ended.'),
-    tokens: z.array(tokenAnswer),
+    tokens: z.array(tokenResponse),
     schedules: z.array(
       z.object({ id: z.string(), name: z.string(), cron: z.string(), enabled: z.boolean() }),
     ),
   })
   .meta({ id: 'UserDetails', description: 'A user with sessions, jobs, tokens and schedules.' })
 
-export type UserJson = DeepReadonly<z.input<typeof userAnswer>>
+export type UserJson = DeepReadonly<z.input<typeof userResponse>>
 
-export type UserDetailsJson = DeepReadonly<z.input<typeof userDetailsAnswer>>
+export type UserDetailsJson = DeepReadonly<z.input<typeof userDetailsResponse>>
 
 /** What is known about a user beside the row. `standing` is undefined if the name service does not answer. */
 interface UserFacts {

@@ -14,7 +14,7 @@ import { findGroups, nameService } from '../../system/accounts/accounts.ts'
 import type { Api } from '../api.ts'
 import { type Caller, reachedUsers, reachOf, type RoleDeps } from '../others.ts'
 import { tokenJson } from '../sign-in/token-json.ts'
-import { userAnswer, userDetailsAnswer, type UserDetailsJson, userJson } from './user-json.ts'
+import { userResponse, userDetailsResponse, type UserDetailsJson, userJson } from './user-json.ts'
 
 export interface UserDeps extends RoleDeps {
   readonly users: Pick<KnownUsers, 'readAll' | 'all' | 'get'>
@@ -49,11 +49,11 @@ const listUsers = {
     limit: z.coerce.number().int().min(1).max(200).default(50),
   },
   errors: ['NAME_SERVICE_UNAVAILABLE'],
-  answers: {
+  responses: {
     200: {
       description: 'Users who have signed in, or for whom Atelier stores anything.',
       body: z.object({
-        items: z.array(userAnswer),
+        items: z.array(userResponse),
         next: z.string().nullable().describe('Null on the last page.'),
         group: z.string().optional().describe('The group, which earlier releases ignore.'),
       }),
@@ -70,7 +70,7 @@ const getUser = {
   summary: 'Get a user with sessions, jobs, tokens and schedules',
   params: USER_PARAMS,
   errors: ['USER_NOT_FOUND'],
-  answers: { 200: { description: 'The user.', body: userDetailsAnswer } },
+  responses: { 200: { description: 'The user.', body: userDetailsResponse } },
 } as const
 
 export function userRoutes(api: Api, deps: UserDeps): void {
@@ -101,7 +101,7 @@ export function userRoutes(api: Api, deps: UserDeps): void {
     }
     const next = rest.length > limit ? (page.at(-1)?.name ?? null) : null
     const shown = await Promise.all(
-      items.map(async (item) => userAnswer.parse({ ...item, ...(await personOf(item)) })),
+      items.map(async (item) => userResponse.parse({ ...item, ...(await personOf(item)) })),
     )
     return { status: 200, body: { items: shown, next, ...(group !== '' && { group }) } }
   })

@@ -33,7 +33,7 @@ export interface OAuthAttempt {
 }
 
 const lifetime = z.coerce.number().positive().max(1e9).optional().catch(undefined)
-const tokenAnswer = z.object({
+const tokenResponse = z.object({
   access_token: z.string().regex(/^[\x21-\x7e]{1,16000}$/),
   refresh_token: z.string().max(16_000).optional(),
   expires_in: lifetime,
@@ -51,7 +51,7 @@ const refusal = z.object({
   cause: z.object({ status: z.number() }).optional().catch(undefined),
 })
 
-export type OAuthTokens = z.infer<typeof tokenAnswer>
+export type OAuthTokens = z.infer<typeof tokenResponse>
 
 /** Returns the address of a service and its endpoints. */
 export function endpointsOf(service: OAuthService) {
@@ -113,7 +113,7 @@ export async function requestTokens(
 ): Promise<OAuthTokens | undefined> {
   const { genericGrantRequest } = await import('openid-client')
   try {
-    return tokenAnswer.parse(
+    return tokenResponse.parse(
       await asClient(service, seconds, (client) => genericGrantRequest(client, type, parameters)),
     )
   } catch (failure) {
@@ -199,7 +199,7 @@ const fetchPlainOAuth: CustomFetch = async (url, init) => {
   if (!response.ok || refusal.safeParse(body).data?.error) {
     return Response.json(body, { status: Math.max(response.status, 400) })
   }
-  return Response.json({ ...tokenAnswer.safeParse(body).data, token_type: 'bearer' })
+  return Response.json({ ...tokenResponse.safeParse(body).data, token_type: 'bearer' })
 }
 
 function serviceFailed(url: string, failure: unknown): AtelierError {

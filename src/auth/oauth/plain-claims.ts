@@ -26,7 +26,7 @@ export function serviceOf(config: Pick<Config, 'auth'>) {
 }
 
 const id = z.union([z.int(), z.string().min(1).max(255)])
-const personAnswer = z.looseObject({ id: id.optional(), sub: id.optional() })
+const personResponse = z.looseObject({ id: id.optional(), sub: id.optional() })
 /** GitHub's `name` is free text, so only its `login` counts. Gitea calls the same `username`. */
 const organisation = z
   .object({ login: z.string().optional(), username: z.string().optional() })
@@ -38,7 +38,7 @@ export function claimsOf(
   config: Pick<Config, 'auth'>,
   answers: { person: unknown; orgs: readonly unknown[]; teams: readonly unknown[] },
 ): Readonly<Record<string, unknown>> & { readonly sub: string } {
-  const person = personAnswer.safeParse(answers.person).data
+  const person = personResponse.safeParse(answers.person).data
   const subject = person?.id ?? person?.sub
   if (subject === undefined) throw new Misconfigured('The service sent a user without id or sub.')
   const sub = String(subject)

@@ -5,7 +5,7 @@ import type { SignInAttempt } from '../openid/attempts.ts'
 import { clientSecret } from '../openid/client-secret.ts'
 import { explainFailure } from '../openid/failures.ts'
 import { fetchFromProvider } from '../openid/provider-fetch.ts'
-import type { Provider, ProviderAnswer } from '../openid/provider.ts'
+import type { Provider, ProviderResponse } from '../openid/provider.ts'
 import { claimsOf, serviceOf } from './plain-claims.ts'
 import { beginAuthorization, codeGrant, type OAuthTokens, requestTokens } from './oauth-client.ts'
 
@@ -132,7 +132,7 @@ export class PlainProvider implements Provider {
 }
 
 /** GitHub's OAuth apps issue no refresh token, and their access tokens do not expire. */
-function refreshOf(tokens: OAuthTokens): ProviderAnswer['refresh'] {
+function refreshOf(tokens: OAuthTokens): ProviderResponse['refresh'] {
   const { access_token: access, refresh_token: refresh, expires_in: seconds } = tokens
   if (refresh !== undefined) return { token: `refresh ${refresh}`, endsIn: null }
   return seconds === undefined ? { token: `access ${access}`, endsIn: null } : undefined

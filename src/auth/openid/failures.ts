@@ -34,7 +34,7 @@ export function explainFailure(error: unknown, auth: Pick<Config['auth'], 'openi
       'The clocks of this server and of your identity provider differ too much. Please tell an administrator.',
     )
   }
-  if (name === 'ResponseBodyError' || isAnswer(code)) {
+  if (name === 'ResponseBodyError' || isResponse(code)) {
     return unavailable(
       `The identity provider ${host} and this server do not work together. ${ADMINISTRATOR}`,
     )
@@ -45,7 +45,7 @@ export function explainFailure(error: unknown, auth: Pick<Config['auth'], 'openi
 }
 
 /** Returns whether the provider did respond, but with something unexpected. */
-function isAnswer(code: string | undefined): boolean {
+function isResponse(code: string | undefined): boolean {
   return code !== undefined && code.startsWith('OAUTH_') && !/TIMEOUT|ABORT/.test(code)
 }
 

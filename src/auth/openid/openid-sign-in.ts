@@ -15,7 +15,7 @@ import {
 } from './attempts.ts'
 import { reasonOf } from './failures.ts'
 import { claimRules, type Identity, identityOf, lacksGroups, tooManyGroups } from './identity.ts'
-import { type OpenIdProvider, type ProviderAnswer, redirectUri } from './provider.ts'
+import { type OpenIdProvider, type ProviderResponse, redirectUri } from './provider.ts'
 import type { ProviderUsers } from './users.ts'
 
 export interface OpenIdProof extends ProviderProof {
@@ -111,7 +111,7 @@ export class OpenIdSignIn {
    * Reads the user from the provider's answer. Throws ACCOUNT_REFUSED, or the failure of the UserInfo endpoint if the user's
    * name or groups depend on it.
    */
-  async identityIn({ claims, userInfoFailure }: ProviderAnswer): Promise<Identity> {
+  async identityIn({ claims, userInfoFailure }: ProviderResponse): Promise<Identity> {
     if (userInfoFailure === undefined) return this.#withOwnName(identityOf(claims, this.#rules()))
     let identity: Identity
     try {

@@ -22,7 +22,7 @@ const FRESH_MS = 60_000
 /** By how much the clocks of the provider and of this server may differ. */
 const CLOCK_TOLERANCE_SECONDS = 60
 
-export interface ProviderAnswer {
+export interface ProviderResponse {
   readonly claims: Claims
   /** Why claims may be missing that only the UserInfo endpoint has. */
   readonly userInfoFailure: AtelierError | undefined
@@ -32,11 +32,11 @@ export interface ProviderAnswer {
 
 /** The result of a renewal: an answer, the provider's refusal of the token, or a failure that says nothing about the user. */
 export type Renewal =
-  | ProviderAnswer
+  | ProviderResponse
   | { readonly refusal: string }
   | { readonly failure: AtelierError; readonly mayBeUsed: boolean }
 
-interface ProvenUser extends ProviderAnswer {
+interface ProvenUser extends ProviderResponse {
   readonly person: ProviderPerson
   /** The signed ID token, which the provider wants back when the user signs out. */
   readonly idToken: string
@@ -116,7 +116,7 @@ export class OpenIdProvider {
         throw new Misconfigured('The identity provider sent no ID token.')
       }
       const person = { issuer: claims.iss, subject: claims.sub }
-      const about = await this.#answerOf(configuration, tokens, claims.sub)
+      const about = await this.#toResponse(configuration, tokens, claims.sub)
       return { ...about, person, idToken: tokens.id_token }
     })
   }
@@ -129,7 +129,7 @@ export class OpenIdProvider {
       configuration = await this.#configuration()
       const tokens = await client.refreshTokenGrant(configuration, token)
       if ((tokens.claims()?.sub ?? subject) !== subject) return { refusal: 'another subject' }
-      return await this.#answerOf(configuration, tokens, subject)
+      return await this.#toResponse(configuration, tokens, subject)
     } catch (error) {
       // All other errors concern Atelier or the provider, and must lock no user out (RFC 6749, 5.2).
       if (error instanceof client.ResponseBodyError && error.error === 'invalid_grant') {
@@ -171,11 +171,11 @@ export class OpenIdProvider {
     await this.#explained(() => this.#configuration(0))
   }
 
-  async #answerOf(
+  async #toResponse(
     configuration: Configuration,
     tokens: TokenEndpointResponse & TokenEndpointResponseHelpers,
     subject: string,
-  ): Promise<ProviderAnswer> {
+  ): Promise<ProviderResponse> {
     const client = await import('openid-client')
     const { issuer: iss, userinfo_endpoint: more } = configuration.serverMetadata()
     // The response to a refresh token need not contain an ID token.

@@ -11,7 +11,7 @@ import type { KnownUsers } from '../users/known-users.ts'
 import type { DueRenewal, ProviderStore, TokenEnd } from '../users/provider-store.ts'
 import { reasonOf } from './failures.ts'
 import type { Identity } from './identity.ts'
-import type { OpenIdProvider, ProviderAnswer } from './provider.ts'
+import type { OpenIdProvider, ProviderResponse } from './provider.ts'
 import { meaningOf } from './refusals.ts'
 import type { ProviderUsers } from './users.ts'
 
@@ -22,7 +22,7 @@ interface RenewClaimsDeps {
   readonly live: Pick<LiveConfig, 'config'>
   readonly provider: Pick<OpenIdProvider, 'renew'>
   /** Reads the user from an answer. Throws ACCOUNT_REFUSED, or another error if the answer is incomplete. */
-  readonly identityIn: (answer: ProviderAnswer) => Promise<Identity>
+  readonly identityIn: (response: ProviderResponse) => Promise<Identity>
   readonly store: Pick<ProviderStore, 'due' | 'renewed' | 'unused' | 'ended'>
   readonly users: Pick<KnownUsers, 'all'>
   readonly claims: Pick<ProviderUsers, 'save'>
@@ -84,7 +84,7 @@ export class RenewClaims implements Task {
     const token = await sealed.open(due.sealed)
     if (token === undefined) return this.#lapse(due, 'doubted', 'the cluster key has changed')
     const answer = await provider.renew(token, due.subject)
-    if ('claims' in answer) return this.#answered(due, answer, token)
+    if ('claims' in answer) return this.#applyResponse(due, answer, token)
     if ('refusal' in answer) {
       const why = meaningOf(answer.refusal, due)
       if (why === 'denied') return this.#deny(due, answer.refusal)
@@ -95,13 +95,17 @@ export class RenewClaims implements Task {
     if (!answer.mayBeUsed) this.#unwritten.add(() => store.unused(due))
   }
 
-  async #answered(due: DueRenewal, answer: ProviderAnswer, earlier: string): Promise<void> {
+  async #applyResponse(
+    due: DueRenewal,
+    response: ProviderResponse,
+    earlier: string,
+  ): Promise<void> {
     const { identityIn, store, claims, sealed, log } = this.#deps
-    const { token = earlier, endsIn = null } = answer.refresh ?? {}
+    const { token = earlier, endsIn = null } = response.refresh ?? {}
     const next = { sealed: await sealed.seal(token), endsIn }
     let identity: Identity | undefined
     try {
-      identity = await identityIn(answer)
+      identity = await identityIn(response)
     } catch (error) {
       const isRefusal = error instanceof AtelierError && error.code === 'ACCOUNT_REFUSED'
       if (isRefusal) return this.#deny(due, error.message)

@@ -2,7 +2,7 @@ import { SIGN_IN_PATH } from '../../ides/apps/front/protocol.ts'
 import { pageParts, webSocketOf } from './page-parts.ts'
 
 /** The response to a request for a page or file. */
-export interface PageAnswer {
+export interface PageResponse {
   readonly status: number
   readonly location: string | null
   readonly text: string
@@ -11,7 +11,7 @@ export interface PageAnswer {
 /** A signed-in browser at `origin`, which follows no redirect. */
 export interface Visitor {
   readonly origin: string
-  get(path: string): Promise<PageAnswer>
+  get(path: string): Promise<PageResponse>
   /** Returns the status of the handshake. */
   openWebSocket(path: string): Promise<number>
 }
@@ -51,7 +51,7 @@ export async function judgePage(
   const follow = async (
     at: URL,
     left = MOST_REDIRECTS,
-  ): Promise<{ at: URL; answer?: PageAnswer }> => {
+  ): Promise<{ at: URL; answer?: PageResponse }> => {
     if (left === 0 || !isInside(at)) return { at }
     const answer = await visitor.get(at.pathname + at.search)
     const next = answer.location === null ? null : URL.parse(answer.location, at.href)

@@ -19,7 +19,7 @@ export class ApiClient {
   /** The one that responded last is first. */
   #addresses: readonly [string, ...string[]]
   readonly #headers: Readonly<Record<string, string>>
-  readonly #answerMs: number
+  readonly #responseMs: number
   readonly #silenceMs: number
   readonly #send: (url: URL, sent: Sent) => Promise<Response>
 
@@ -39,7 +39,7 @@ export class ApiClient {
     this.#send = options.fetch ?? ((url, sent) => fetch(url, { ...sent, redirect: 'manual' }))
     this.#addresses = [options.address, ...(options.others ?? [])]
     this.#headers = options.headers
-    this.#answerMs = options.answerMs ?? ANSWER_MS
+    this.#responseMs = options.answerMs ?? ANSWER_MS
     this.#silenceMs = options.silenceMs ?? SILENCE_MS
   }
 
@@ -77,7 +77,7 @@ export class ApiClient {
   async *events(path: string, signal: AbortSignal): AsyncGenerator<ServerEvent> {
     const silence = new Deadline((ms) => this.#silent(ms))
     try {
-      silence.begin(this.#answerMs)
+      silence.begin(this.#responseMs)
       const all = AbortSignal.any([signal, silence.signal])
       const response = await this.#fetch('GET', path, { signal: all })
       if (!response.ok) throw this.#failure(response, await response.text())
@@ -108,7 +108,7 @@ export class ApiClient {
   ): Promise<{ readonly response: Response; readonly text: string }> {
     const answer = new Deadline((ms) => this.#silent(ms, path === SIGN_IN ? 'GET' : method))
     try {
-      answer.begin(this.#answerMs)
+      answer.begin(this.#responseMs)
       const response = await this.#fetch(method, path, { ...content, signal: answer.signal })
       return { response, text: await response.text() }
     } finally {
@@ -151,7 +151,7 @@ export class ApiClient {
     return new ApiClient({
       address: this.address,
       headers: { ...this.#headers, cookie },
-      answerMs: this.#answerMs,
+      answerMs: this.#responseMs,
       silenceMs: this.#silenceMs,
     })
   }

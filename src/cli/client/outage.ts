@@ -6,7 +6,7 @@ const REPORT_AFTER_MS = 5000
 /** Tells users once per outage that a waiting command gets no answer from its server. */
 export class Outage {
   readonly #stderr: Output
-  #answeredAt = performance.now()
+  #respondedAt = performance.now()
   #isReported = false
 
   constructor({ stderr }: { readonly stderr: Output }) {
@@ -15,12 +15,12 @@ export class Outage {
 
   /** The time since the last answer, in ms. */
   get lasts(): number {
-    return performance.now() - this.#answeredAt
+    return performance.now() - this.#respondedAt
   }
 
   /** Notes that the server has answered. */
   over(): void {
-    this.#answeredAt = performance.now()
+    this.#respondedAt = performance.now()
     this.#isReported = false
   }
 

@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError, Option } from 'commander'
-import { usageAnswer, usageCsv, type UsageJson } from '../../api/admin/usage-json.ts'
+import { usageResponse, usageCsv, type UsageJson } from '../../api/admin/usage-json.ts'
 import { MONTH, shownFigures, USAGE_KEYS } from '../../database/history/usage-report.ts'
 import { connect, CONNECT_HELP } from '../client/connect.ts'
 import { withConfig, type ConfigOptions } from '../options/config-options.ts'
@@ -56,7 +56,9 @@ async function showUsage(context: CliContext, options: Options): Promise<void> {
     if (value !== undefined) query.set(key, value)
   }
   const client = await connect(context, options)
-  const report = usageAnswer.parse(await client.request('GET', `/api/v1/usage?${query.toString()}`))
+  const report = usageResponse.parse(
+    await client.request('GET', `/api/v1/usage?${query.toString()}`),
+  )
   if (report.total.users === 0 && (user ?? group) !== undefined) {
     context.stderr.write(
       `atelier: Warning: No run in these months belongs to ${user ?? `a group ${group}`}. Check the spelling.\n`,

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { programTitle, type UsedProgram } from '../../ides/environments/used-programs.ts'
 import type { ApiClient } from '../client/api-client.ts'
 
-const programsAnswer = z.object({
+const programsResponse = z.object({
   items: z.array(
     z.object({ language: z.enum(['python', 'r']), version: z.string(), path: z.string() }),
   ),
@@ -10,12 +10,12 @@ const programsAnswer = z.object({
   missingKernel: z.object({ name: z.string(), available: z.array(z.string()) }).optional(),
 })
 
-type Preview = z.infer<typeof programsAnswer>
+type Preview = z.infer<typeof programsResponse>
 
 /** Asks what a job will run. The answer is empty if the server cannot say. */
 export async function fetchPreview(api: Pick<ApiClient, 'request'>, job: object): Promise<Preview> {
   try {
-    return programsAnswer.parse(await api.request('POST', '/api/v1/job-choices/programs', job))
+    return programsResponse.parse(await api.request('POST', '/api/v1/job-choices/programs', job))
   } catch {
     return { items: [], warnings: [] }
   }

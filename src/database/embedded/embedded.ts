@@ -4,7 +4,7 @@ import { isRoot, type ServerAccount } from './server-account.ts'
 import { DATABASE_NAME, initializeData, keptPassword } from './initdb.ts'
 import { findNativeTree, type NativeTree } from './native-tree.ts'
 import { awaitOrphans, runningPostmaster } from './postmaster.ts'
-import { awaitAnswer, connectionUrl, type LocalConnection } from './server-answer.ts'
+import { awaitServer, connectionUrl, type LocalConnection } from './server-answer.ts'
 import { serverCommand } from './server-command.ts'
 import {
   dataVersion,
@@ -122,7 +122,7 @@ export class EmbeddedPostgres {
     const { pid } = postmaster
     const process = adoptedProcess(postmaster)
     if (postmaster.argv.join('\0') === plan.argv.join('\0')) {
-      const version = await awaitAnswer({ ...plan, ...process, patience: 5000 })
+      const version = await awaitServer({ ...plan, ...process, patience: 5000 })
       if (version === plan.tree.version) {
         this.#deps.log.info({ pid, version }, 'adopted the running Postgres')
         return this.#keep(process)
@@ -146,7 +146,7 @@ export class EmbeddedPostgres {
       account: this.#account,
     })
     this.#keep(server)
-    const version = await awaitAnswer({ ...server, connection, signal, patience: 60_000 })
+    const version = await awaitServer({ ...server, connection, signal, patience: 60_000 })
     if (version === undefined) {
       const words = await server.words()
       throw new Error(`Postgres failed to start: ${words || 'its log is empty'}`)

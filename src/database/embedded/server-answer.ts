@@ -28,7 +28,7 @@ export function connectionUrl(connection: LocalConnection): string {
  * returns the server's version. Returns undefined if the server ends (`isRunning`) or shows no
  * activity for `patience` ms; recovery counts as activity.
  */
-export async function awaitAnswer(options: {
+export async function awaitServer(options: {
   readonly connection: LocalConnection
   readonly isRunning: () => Promise<boolean>
   readonly patience: number

@@ -7,7 +7,7 @@ const SIZE = /ATELIER-SIZE (entry|pip|uv|conda|renv|bin) (\d{1,15})\t([^\n]+)\n/
 const kinds = z.enum(['entry', 'pip', 'uv', 'conda', 'renv', 'bin'])
 
 /** What takes the space of a home directory. */
-export const largestAnswer = z.object({
+export const largestResponse = z.object({
   bytes: z
     .number()
     .nullable()
@@ -23,7 +23,7 @@ export function largestScript(seconds = 20): string {
 }
 
 /** Parses the output of `largestScript`. The total is the last result of `du`, so a search that was cut short lacks it. */
-export function parseLargest(printed: string): z.output<typeof largestAnswer> {
+export function parseLargest(printed: string): z.output<typeof largestResponse> {
   const all = [...printed.matchAll(SIZE)].map(([, kind, kib, path = '']) => {
     return { kind: kinds.parse(kind), path, bytes: Number(kib) * 1024 }
   })

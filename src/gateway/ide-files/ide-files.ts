@@ -8,7 +8,7 @@ import { HOP_HEADER } from '../../nodes/peers/sealed-hops.ts'
 import { ENCODINGS } from '../../ides/static-files/packed.ts'
 import type { SharedFiles } from '../../ides/static-files/shared-files.ts'
 import type { SessionCache } from '../../sessions/session-cache.ts'
-import { isNavigation, redirectAnswer, sendAnswer, sendError } from '../proxy/error-answers.ts'
+import { isNavigation, redirectResponse, sendResponse, sendError } from '../proxy/error-answers.ts'
 import type { DataPlane } from '../request-guard.ts'
 import {
   type FileAddress,
@@ -48,7 +48,7 @@ export class IdeFiles implements DataPlane {
     const app = new Koa()
     app.silent = true
     app.use((ctx) =>
-      this.#answer(ctx).catch((error: unknown) => {
+      this.#respond(ctx).catch((error: unknown) => {
         ctx.respond = false
         sendError(ctx.req, ctx.res, error)
       }),
@@ -85,7 +85,7 @@ export class IdeFiles implements DataPlane {
     return this.#deps.sessions.get(sessionOfPath(request.url ?? '') ?? '')?.user
   }
 
-  async #answer(ctx: Context): Promise<void> {
+  async #respond(ctx: Context): Promise<void> {
     if (ctx.method !== 'GET' && ctx.method !== 'HEAD') throw new AtelierError('METHOD_NOT_ALLOWED')
     const ide = START_LIST.exec(ctx.url)?.[1]
     if (ide !== undefined) return this.#listStart(ctx, ide)
@@ -99,7 +99,7 @@ export class IdeFiles implements DataPlane {
     // Only a session has the file. No byte of a session may be cached under the shared address.
     const location = ownAddress(address, await this.#userOf(ctx))
     ctx.respond = false
-    sendAnswer(ctx.req, ctx.res, redirectAnswer(307, location))
+    sendResponse(ctx.req, ctx.res, redirectResponse(307, location))
   }
 
   async #listStart(ctx: Context, ide: string): Promise<void> {

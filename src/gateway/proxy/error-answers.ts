@@ -46,7 +46,7 @@ const ENDED_STATUS = 424
 const IDE_URL = /^\/s\/[^/]+\/(?![pa]\/\d)/
 
 /** A response that Atelier itself sends to a request for a session. */
-interface Answer {
+interface HttpResponse {
   readonly status: number
   readonly headers: OutgoingHttpHeaders
   readonly body: string
@@ -64,26 +64,26 @@ export function isNavigation({ method, headers }: Pick<IncomingMessage, 'method'
  * a session that is starting or has ended are redirected to its page in the control plane. `home` is
  * the address of Atelier, if it is known, for requests to the own address of a web app.
  */
-export function errorAnswer(
+export function errorResponse(
   error: AtelierError,
   request: Pick<IncomingMessage, 'method' | 'headers' | 'url'>,
   home?: string,
-): Answer {
+): HttpResponse {
   const app = appAtOwnAddress(request.url)
   // Responses below /api/ are always JSON, even in a browser tab.
   const navigation = isNavigation(request) && request.url?.startsWith('/api/') !== true
   if (error.code === 'NOT_SIGNED_IN') {
     // Programs get the same response as for a missing session.
-    if (!navigation) return errorAnswer(new AtelierError('SESSION_NOT_FOUND'), request)
+    if (!navigation) return errorResponse(new AtelierError('SESSION_NOT_FOUND'), request)
     if (app === undefined) {
-      return redirectAnswer(302, `/sign-in?next=${encodeURIComponent(request.url ?? '/')}`)
+      return redirectResponse(302, `/sign-in?next=${encodeURIComponent(request.url ?? '/')}`)
     }
-    if (home !== undefined) return redirectAnswer(302, home + openingPath(app, app.rest))
+    if (home !== undefined) return redirectResponse(302, home + openingPath(app, app.rest))
   }
   const { code, status } = error
   const isOfSession = code === 'SESSION_NOT_READY' || code === 'SESSION_ENDED'
   if (navigation && isOfSession && app === undefined) {
-    return redirectAnswer(302, sessionPage(request.url ?? ''))
+    return redirectResponse(302, sessionPage(request.url ?? ''))
   }
   const headers: OutgoingHttpHeaders = {
     'cache-control': 'no-store',
@@ -109,7 +109,7 @@ export function errorAnswer(
 }
 
 /** Redirects a browser to another path of this server. */
-export function redirectAnswer(status: 302 | 307 | 308, location: string): Answer {
+export function redirectResponse(status: 302 | 307 | 308, location: string): HttpResponse {
   return { status, headers: { location, 'cache-control': 'no-store' }, body: '' }
 }
 
@@ -117,10 +117,10 @@ export function redirectAnswer(status: 302 | 307 | 308, location: string): Answe
  * Sends the response. If the request body has not arrived completely, also closes the connection;
  * otherwise the rest would be parsed as the next request.
  */
-export function sendAnswer(
+export function sendResponse(
   request: IncomingMessage,
   response: ServerResponse,
-  { status, headers, body }: Answer,
+  { status, headers, body }: HttpResponse,
 ): void {
   if (response.headersSent || response.destroyed) {
     response.destroy()
@@ -134,14 +134,14 @@ export function sendAnswer(
   response.end(body)
 }
 
-/** Responds with an error. Errors that are not in `ERRORS` become INTERNAL. `home` is as in `errorAnswer`. */
+/** Responds with an error. Errors that are not in `ERRORS` become INTERNAL. `home` is as in `errorResponse`. */
 export function sendError(
   request: IncomingMessage,
   response: ServerResponse,
   error: unknown,
   home?: string,
 ): void {
-  sendAnswer(request, response, errorAnswer(asAtelierError(error), request, home))
+  sendResponse(request, response, errorResponse(asAtelierError(error), request, home))
 }
 
 function appAtOwnAddress(url = ''): (WebApp & { readonly rest: string }) | undefined {

@@ -3,7 +3,7 @@ import { type IncomingMessage, METHODS, type Server, type ServerResponse } from 
 import { AtelierError, systemCode } from '../../errors.ts'
 import type { Client } from '../../nodes/peers/sealed-hops.ts'
 import { hasBody, markForwarded } from '../http-server.ts'
-import { redirectAnswer, sendAnswer } from './error-answers.ts'
+import { redirectResponse, sendResponse } from './error-answers.ts'
 import { abortIfUnreachable, Exchange, repeatableBody } from './exchange.ts'
 import type { Failures } from './failures.ts'
 import {
@@ -113,7 +113,7 @@ export class RequestForwarder {
     try {
       const route = parseRoute(request.url ?? '')
       if (route.kind === 'redirect') {
-        sendAnswer(request, response, redirectAnswer(308, route.location))
+        sendResponse(request, response, redirectResponse(308, route.location))
         return
       }
       const destination = await resolveTarget(request, 'request', route, this.#deps)

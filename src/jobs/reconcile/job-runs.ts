@@ -28,13 +28,13 @@ export interface FoundJob {
 /** The Launcher's answer about its jobs that have not ended. */
 export interface LauncherLook {
   /** True if the Launcher cluster of this job responded. */
-  answersFor(job: WorkbenchJob): boolean
+  hasResponseFor(job: WorkbenchJob): boolean
   /** The jobs that have not ended. */
   readonly active: readonly FoundJob[]
 }
 
 /** The result if the Launcher does not respond. */
-export const NO_LOOK: LauncherLook = { answersFor: () => false, active: [] }
+export const NO_LOOK: LauncherLook = { hasResponseFor: () => false, active: [] }
 
 /** Runs Workbench jobs as Launcher jobs, in any Launcher cluster. */
 export class JobRuns {
@@ -73,7 +73,7 @@ export class JobRuns {
       clusters.map(({ name }) => name).filter((name) => !unavailable.includes(name)),
     )
     return {
-      answersFor: ({ cluster }) => answering.has(cluster ?? standard ?? ''),
+      hasResponseFor: ({ cluster }) => answering.has(cluster ?? standard ?? ''),
       active: foundJobs(jobs),
     }
   }
@@ -111,7 +111,7 @@ export class JobRuns {
    * contain the job.
    */
   async see(job: WorkbenchJob, look: LauncherLook): Promise<SeenJob> {
-    if (!look.answersFor(job)) return 'unknown'
+    if (!look.hasResponseFor(job)) return 'unknown'
     const active = look.active.find((found) => found.id === job.id && found.job.user === job.user)
     if (active !== undefined) return active.job
     try {

@@ -7,7 +7,7 @@ import type { Placement } from '../../sessions/placement.ts'
 import { runningTime } from '../../system/running-time.ts'
 import { jobPlacementRequest } from '../held-job.ts'
 import type { JobRuns } from './job-runs.ts'
-import { noAnswerSentence } from '../../sessions/lost-sentences.ts'
+import { noResponseSentence } from '../../sessions/lost-sentences.ts'
 import { DOES_NOT_FIT, endSentence, gpuSentence, NO_SERVER } from '../job-sentences.ts'
 import type { JobChanges, JobStore } from '../job-store.ts'
 import { newWarnings } from '../output/job-warnings.ts'
@@ -139,7 +139,7 @@ export class JobSteps {
     }
     if (error instanceof HelperUnavailable) await this.say(job, error.message)
     else if (error.code === 'LAUNCHER_UNAVAILABLE')
-      await this.say(job, noAnswerSentence(job.cluster))
+      await this.say(job, noResponseSentence(job.cluster))
     throw error
   }
 

@@ -6,7 +6,7 @@ import {
   newClusterJobId,
   PREPARING_CODE,
 } from '../../launcher/service/job.ts'
-import { noAnswerSentence } from '../../sessions/lost-sentences.ts'
+import { noResponseSentence } from '../../sessions/lost-sentences.ts'
 import {
   DOES_NOT_FIT,
   endSentence,
@@ -66,7 +66,7 @@ const NOTHING: JobStep = { do: 'nothing' }
 export function nextJobStep(job: WorkbenchJob, seen: SeenJob, facts: JobFacts): JobStep {
   if (isFinalJob(job.state)) return NOTHING
   if (job.submittedAt === null) return stepOfWaiting(job, seen, facts)
-  if (seen === 'unknown') return sayNoAnswer(job)
+  if (seen === 'unknown') return sayNoResponse(job)
   if (seen === 'none') return stepOfMissing(job, facts)
   if (isFinalStatus(seen.status)) {
     const ended = withoutFalseSuccess(job, seen)
@@ -98,14 +98,14 @@ function stepOfWaiting(job: WorkbenchJob, seen: SeenJob, facts: JobFacts): JobSt
     return fits ? { do: 'hand-over', prefersOther: true } : { do: 'move', waitsFor: DOES_NOT_FIT }
   }
   // Once submitted, the job could not move to another node, and would block other jobs of its user.
-  return seen === 'unknown' ? sayNoAnswer(job) : { do: 'hand-over' }
+  return seen === 'unknown' ? sayNoResponse(job) : { do: 'hand-over' }
 }
 
 /**
  * Reports a missing answer only while the job waits. A running job continues without the Launcher.
  */
-function sayNoAnswer(job: WorkbenchJob): JobStep {
-  const reason = noAnswerSentence(job.cluster)
+function sayNoResponse(job: WorkbenchJob): JobStep {
+  const reason = noResponseSentence(job.cluster)
   if (job.jobId !== null || job.desired !== 'running' || job.state !== 'Pending') return NOTHING
   if (job.reason === reason) return NOTHING
   return { do: 'set', changes: { reason, ...(job.submittedAt === null && { standsAside: true }) } }

@@ -105,7 +105,7 @@ export class ReconcileJobs implements Task {
     for (const job of jobs) {
       let handed: WorkbenchJob | undefined
       await this.#take(job, signal, async () => {
-        const step = this.#deps.steps.next(job, look.answersFor(job) ? 'none' : 'unknown')
+        const step = this.#deps.steps.next(job, look.hasResponseFor(job) ? 'none' : 'unknown')
         if (step.do !== 'hand-over') return this.#deps.steps.act(job, step)
         if (step.prefersOther && (await this.#deps.steps.moveTo(job, { mayWait: false }))) return
         const lacksGpus = this.#deps.gpus.requiredGpus(job) > 0 && turns.get(job.id) !== job.node

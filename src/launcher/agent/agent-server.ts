@@ -60,7 +60,7 @@ class AgentServer {
   constructor(deps: AgentServerDeps) {
     this.#deps = deps
     this.#questions = createHttpServer((request, response) => {
-      this.#answer(request.url).then(
+      this.#respond(request.url).then(
         (answer) => {
           response.statusCode = answer === undefined ? 404 : 200
           response.setHeader('content-type', 'application/json')
@@ -210,7 +210,7 @@ class AgentServer {
     return OPENED.refused
   }
 
-  async #answer(path: string | undefined): Promise<unknown> {
+  async #respond(path: string | undefined): Promise<unknown> {
     if (path === '/usage') return this.#deps.processes.usage()
     if (path === '/ports') return this.#deps.processes.ports()
     if (path === '/health') return { protocol: 1 }

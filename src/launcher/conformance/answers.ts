@@ -26,31 +26,31 @@ const reportedJob = z.looseObject({
 
 export type ReportedJob = z.infer<typeof reportedJob>
 
-export const jobsAnswer = z.looseObject({
+export const jobsResponse = z.looseObject({
   messageType: z.literal(RESPONSE.jobs),
   jobs: z.array(reportedJob),
 })
 
-export const someFieldsAnswer = z.looseObject({
+export const someFieldsResponse = z.looseObject({
   messageType: z.literal(RESPONSE.jobs),
   jobs: z.array(z.looseObject({ id: z.string().min(1) })),
 })
 
-export const statusAnswer = z.looseObject({
+export const statusResponse = z.looseObject({
   messageType: z.literal(RESPONSE.status),
   id: z.string().min(1),
   status: z.enum(JOB_STATUSES),
   sequences,
 })
 
-export const controlAnswer = z.looseObject({
+export const controlResponse = z.looseObject({
   messageType: z.literal(RESPONSE.control),
   operationComplete: z.boolean(),
   statusMessage: z.string().optional(),
 })
 
 /** A response with a piece of output. The last one does not need a type. */
-export const outputAnswer = z.looseObject({
+export const outputResponse = z.looseObject({
   messageType: z.literal(RESPONSE.output),
   seqId: z.int().nonnegative(),
   output: z.string().default(''),
@@ -59,7 +59,7 @@ export const outputAnswer = z.looseObject({
 })
 
 /** A response with the resource usage of a job. Values of zero may be missing. */
-export const usageAnswer = z.looseObject({
+export const usageResponse = z.looseObject({
   messageType: z.literal(RESPONSE.usage),
   cpuPercent: z.number().nonnegative().optional(),
   cpuTime: z.number().nonnegative().optional(),
@@ -69,7 +69,7 @@ export const usageAnswer = z.looseObject({
   sequences,
 })
 
-export const networkAnswer = z.looseObject({
+export const networkResponse = z.looseObject({
   messageType: z.literal(RESPONSE.network),
   host: z.string().min(1),
   ipAddresses: z.array(z.union([z.ipv4(), z.ipv6()])),
@@ -77,7 +77,7 @@ export const networkAnswer = z.looseObject({
 
 const limit = z.looseObject({ type: z.string().min(1) })
 
-export const clusterInfoAnswer = z.looseObject({
+export const clusterInfoResponse = z.looseObject({
   messageType: z.literal(RESPONSE.clusterInfo),
   supportsContainers: z.boolean(),
   config: z.array(z.looseObject({ name: z.string().min(1) })),

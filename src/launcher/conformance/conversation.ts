@@ -20,7 +20,7 @@ export class Conversation {
   outputForm: OutputForm = 'numbers'
   readonly #plugin: RunningPlugin
   readonly #timeout: number
-  readonly #answers = new Map<number, Message[]>()
+  readonly #responses = new Map<number, Message[]>()
   readonly #watchers = new Set<() => void>()
   #ending: string | undefined
   #nonsense: string | undefined
@@ -73,14 +73,14 @@ export class Conversation {
   }
 
   /** Returns the responses to a request so far. */
-  answers(requestId: number): readonly Message[] {
-    return this.#answers.get(requestId) ?? []
+  responses(requestId: number): readonly Message[] {
+    return this.#responses.get(requestId) ?? []
   }
 
   /** Sends a request and returns the first response. Throws CheckFailure after the timeout. */
   async request(question: ConformanceRequest, what: string): Promise<Message> {
     const requestId = this.send(question)
-    return this.until(() => this.answers(requestId)[0], `a response to ${what}`)
+    return this.until(() => this.responses(requestId)[0], `a response to ${what}`)
   }
 
   /**
@@ -162,8 +162,8 @@ export class Conversation {
     const { requestId, sequences } = parsed.data
     const ids = sequences?.length ? sequences.map((each) => each.requestId) : [requestId]
     for (const id of ids) {
-      const before = this.#answers.get(id)
-      if (before === undefined) this.#answers.set(id, [parsed.data])
+      const before = this.#responses.get(id)
+      if (before === undefined) this.#responses.set(id, [parsed.data])
       else before.push(parsed.data)
     }
   }

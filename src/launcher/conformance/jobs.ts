@@ -2,10 +2,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { JOB_OPERATIONS, isFinalStatus, type JobOperation } from '../service/job.ts'
 import { PLUGIN_ERROR } from '../service/plugin-error.ts'
 import { REQUEST } from '../service/protocol.ts'
-import { controlAnswer, jobsAnswer, type ReportedJob } from './answers.ts'
+import { controlResponse, jobsResponse, type ReportedJob } from './answers.ts'
 import type { Bench } from './bench.ts'
 import type { Conversation } from './conversation.ts'
-import { answerOf, errorIn, type Message, type ConformanceRequest } from './message.ts'
+import { parseResponse, errorIn, type Message, type ConformanceRequest } from './message.ts'
 import { CheckFailure, expect } from './verdict.ts'
 
 /** The time between two requests for the state of a job, in ms. */
@@ -49,7 +49,7 @@ export class Jobs {
 
   /** Returns the job in the response to a submission. The job is stopped after the check. */
   accepted(answer: Message): ReportedJob {
-    const { jobs } = answerOf(answer, jobsAnswer, 'the state of a submitted job')
+    const { jobs } = parseResponse(answer, jobsResponse, 'the state of a submitted job')
     const [job, ...others] = jobs
     expect(
       job !== undefined && others.length === 0,
@@ -79,7 +79,7 @@ export class Jobs {
 
   async get(id: string): Promise<ReportedJob> {
     const answer = await this.request(REQUEST.get, id)
-    const { jobs } = answerOf(answer, jobsAnswer, 'the state of a job')
+    const { jobs } = parseResponse(answer, jobsResponse, 'the state of a job')
     const [job] = jobs
     expect(job !== undefined, `The response to a request for the job ${id} contains no job.`)
     expect(
@@ -112,9 +112,9 @@ export class Jobs {
 
   /** Controls a job. Throws CheckFailure unless it succeeds, and NotSupported if the plugin reports that. */
   async control(id: string, operation: JobOperation): Promise<void> {
-    const answer = answerOf(
+    const answer = parseResponse(
       await this.tryControl(id, operation),
-      controlAnswer,
+      controlResponse,
       `the result of the operation ${operation}`,
     )
     const { operationComplete, statusMessage = '' } = answer

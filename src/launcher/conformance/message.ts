@@ -33,7 +33,7 @@ export function errorIn(answer: Message): z.infer<typeof error> | undefined {
  * Validates a message with `schema`. Throws CheckFailure if it is not `what`, and NotSupported if the plugin reports
  * that.
  */
-export function answerOf<S extends z.ZodType>(
+export function parseResponse<S extends z.ZodType>(
   answer: Message,
   schema: S,
   what: string,

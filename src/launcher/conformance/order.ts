@@ -24,7 +24,7 @@ export function expectOrder(conversation: Conversation): void {
     numbers.add(responseId)
   }
   for (const [requestId, { messageType }] of conversation.requests) {
-    const count = conversation.answers(requestId).length
+    const count = conversation.responses(requestId).length
     const isOnce = STREAMS.includes(messageType) || count <= 1
     expect(isOnce, `A request of type ${messageType} got ${count} responses instead of one.`)
   }

@@ -1,9 +1,9 @@
 import { REQUEST } from '../service/protocol.ts'
 import type { z } from 'zod'
-import { outputAnswer, statusAnswer, usageAnswer } from './answers.ts'
+import { outputResponse, statusResponse, usageResponse } from './answers.ts'
 import type { Conversation } from './conversation.ts'
 import type { Jobs } from './jobs.ts'
-import { answerOf, type Message, type ConformanceRequest } from './message.ts'
+import { parseResponse, type Message, type ConformanceRequest } from './message.ts'
 import { expect } from './verdict.ts'
 
 class AnswerStream<S extends z.ZodType> {
@@ -23,12 +23,12 @@ class AnswerStream<S extends z.ZodType> {
 
   /** Returns the responses so far. Throws CheckFailure if one is invalid, and NotSupported if the plugin reports that. */
   reported(): z.output<S>[] {
-    return this.raw().map((message) => answerOf(message, this.#deps.schema, this.#deps.what))
+    return this.raw().map((message) => parseResponse(message, this.#deps.schema, this.#deps.what))
   }
 
   /** Returns the responses so far without validation. */
   raw(): readonly Message[] {
-    return this.#deps.plugin.answers(this.requestId)
+    return this.#deps.plugin.responses(this.requestId)
   }
 
   /** Waits until the responses satisfy `isIt`. */
@@ -53,7 +53,7 @@ export interface StreamDeps {
 /** Streams the status of a job, or of all jobs (`*`). `more` contains additional fields of the request. */
 export function statusStream({ plugin, jobs }: StreamDeps, id: string, more: object = {}) {
   const question = jobs.about(REQUEST.status, id, more)
-  return new AnswerStream({ plugin, question, schema: statusAnswer, what: 'a job status' })
+  return new AnswerStream({ plugin, question, schema: statusResponse, what: 'a job status' })
 }
 
 export function usageStream({ plugin, jobs }: StreamDeps, id: string) {
@@ -61,7 +61,7 @@ export function usageStream({ plugin, jobs }: StreamDeps, id: string) {
   return new AnswerStream({
     plugin,
     question,
-    schema: usageAnswer,
+    schema: usageResponse,
     what: 'the resource usage of a job',
   })
 }
@@ -69,11 +69,11 @@ export function usageStream({ plugin, jobs }: StreamDeps, id: string) {
 /** Streams the output of a job: 0 for stdout, 1 for stderr, 2 for both. */
 export function outputStream({ plugin, jobs }: StreamDeps, id: string, outputType: 0 | 1 | 2) {
   const question = jobs.about(REQUEST.output, id, { outputType })
-  return new AnswerStream({ plugin, question, schema: outputAnswer, what: 'the output of a job' })
+  return new AnswerStream({ plugin, question, schema: outputResponse, what: 'the output of a job' })
 }
 
 /** Waits for the end of an output stream, and returns all of its responses. */
-export function untilComplete(stream: AnswerStream<typeof outputAnswer>) {
+export function untilComplete(stream: AnswerStream<typeof outputResponse>) {
   return stream.until((all) => all.at(-1)?.complete === true, 'the end of the output')
 }
 

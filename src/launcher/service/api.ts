@@ -37,7 +37,7 @@ const passwordSignIn = z.object({
   wantsTicket: z.boolean().optional(),
 }) satisfies z.ZodType<PasswordSignIn>
 
-const promptAnswer = z.object({
+const promptResponse = z.object({
   conversation: z.string().max(256),
   user: z.string().max(256),
   answer: z.string().max(4096).optional(),
@@ -179,6 +179,6 @@ function signInRoutes(router: Router, { signIn, accountProgram }: SignInRouteDep
   })
   router.post('/authenticate/answer', async (ctx) => {
     if (signIn === undefined) throw new AtelierError('SIGN_IN_UNAVAILABLE')
-    ctx.body = await signIn.answerPrompt(parseInput(promptAnswer, ctx.request.body))
+    ctx.body = await signIn.answerPrompt(parseInput(promptResponse, ctx.request.body))
   })
 }

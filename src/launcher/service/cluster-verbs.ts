@@ -106,7 +106,7 @@ export class ClusterVerbs {
    * again after a restart of the plugin. Throws like `watch`.
    */
   async usage(user: User, { waits = false } = {}): Promise<LiveStream<JobUsage>> {
-    const measured = new Map<string, LiveStream<UsageAnswer>>()
+    const measured = new Map<string, LiveStream<UsageResponse>>()
     const measure = async (job: Job) => {
       if (job.status !== 'Running' || measured.has(job.id)) return
       const requested = this.#jobs.requested(user, job.id)
@@ -190,17 +190,17 @@ export class ClusterVerbs {
   }
 }
 
-type UsageAnswer = (typeof RESPONSES.usage)['_output']
+type UsageResponse = (typeof RESPONSES.usage)['_output']
 
 /** Converts a plugin's report on a job to our units. */
-function toUsage(id: string, answer: UsageAnswer): JobUsage {
+function toUsage(id: string, response: UsageResponse): JobUsage {
   return {
     id,
-    cpuPercent: answer.cpuPercent,
-    cpuSeconds: answer.cpuTime,
-    residentBytes: Math.round(answer.residentMemory * 1024 * 1024),
-    virtualBytes: Math.round(answer.virtualMemory * 1024 * 1024),
-    terminalPrograms: answer.terminalPrograms ?? null,
-    ...(answer.gpuPercent !== undefined && { gpuPercent: answer.gpuPercent }),
+    cpuPercent: response.cpuPercent,
+    cpuSeconds: response.cpuTime,
+    residentBytes: Math.round(response.residentMemory * 1024 * 1024),
+    virtualBytes: Math.round(response.virtualMemory * 1024 * 1024),
+    terminalPrograms: response.terminalPrograms ?? null,
+    ...(response.gpuPercent !== undefined && { gpuPercent: response.gpuPercent }),
   }
 }

@@ -6,7 +6,7 @@ const HOPS = ['here', 'other-node'] as const
 
 /** The data for metrics of requests and WebSockets. */
 export interface TrafficSource {
-  readonly answers: readonly Reading<Took>[]
+  readonly responses: readonly Reading<Took>[]
   readonly webSockets: { readonly open: number; readonly opened: number; readonly refused: number }
 }
 
@@ -16,7 +16,7 @@ export const TRAFFIC_METRICS: readonly Metric<TrafficSource>[] = [
     type: 'histogram',
     help: 'Time from the arrival of a request until its response began. The count is the number of requests. Labels: plane (control: pages and API; sessions: traffic to IDEs), hop (here, or forwarded to another node, which counts the request again) and status class. IDEs delay some responses on purpose.',
     labels: ['plane', 'hop', 'status'],
-    read: ({ answers }) => answers,
+    read: ({ responses }) => responses,
   },
   {
     name: 'atelier_websockets',
@@ -34,7 +34,7 @@ export const TRAFFIC_METRICS: readonly Metric<TrafficSource>[] = [
 ]
 
 /** Measures the time until responses begin, with minimal cost per request. */
-export class AnswerTimes {
+export class ResponseTimes {
   /** By plane, hop and the first digit of the status. */
   readonly #times = PLANES.map(() => HOPS.map((): (Durations | undefined)[] => []))
 

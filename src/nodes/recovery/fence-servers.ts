@@ -28,7 +28,7 @@ interface FenceServersDeps {
   readonly membership: Pick<Membership, 'get'>
   readonly lease: Pick<NodeLease, 'heldFor' | 'duration'>
   readonly sessionCache: Pick<SessionCache, 'all'>
-  readonly serverAnswers: (url: string) => Promise<boolean>
+  readonly isServerReachable: (url: string) => Promise<boolean>
   readonly deadServers: Pick<DeadServers, 'declare'>
   readonly audit: Audit
   readonly log: Log
@@ -81,9 +81,9 @@ export class FenceServers implements Task {
     program: string,
     signal: AbortSignal,
   ): Promise<string | undefined> {
-    const { serverAnswers, deadServers, audit, log } = this.#deps
+    const { isServerReachable, deadServers, audit, log } = this.#deps
     // A node that has restarted without its database sends no gossip.
-    if (await serverAnswers(url)) return STILL_ANSWERS
+    if (await isServerReachable(url)) return STILL_ANSWERS
     // That question takes seconds, in which the node may have returned.
     const { step } = (await this.#due(name)) ?? {}
     if (step === undefined) return undefined

@@ -15,7 +15,7 @@ import { jobFinder, type SessionJob, type SessionJobs, sessionJobs } from '../se
 import type { SessionStore } from '../session-store.ts'
 import { isFinal, type Location, type Session } from '../session.ts'
 import type { Heartbeats } from './heartbeats.ts'
-import { type AgentAnswer, isOpen, nextExternalStep } from './next-external-step.ts'
+import { type AgentResponse, isOpen, nextExternalStep } from './next-external-step.ts'
 import type { SessionAgents } from './session-agents.ts'
 
 /** The session agent and the command line program, which may have other paths on other hosts. */
@@ -116,7 +116,7 @@ export class ExternalSessionJobs {
       void this.#lookUp(session)
       return { do: 'nothing' }
     }
-    const answer = this.#answerOf(session, job, now)
+    const answer = this.#agentResponse(session, job, now)
     return nextExternalStep(session, job, answer, nextStep(session, job, now, askedSince, limits))
   }
 
@@ -154,7 +154,7 @@ export class ExternalSessionJobs {
   }
 
   /** Returns the agent's answer. After the end of the job, only an answer to a later question counts. */
-  #answerOf(session: Session, job: Job | undefined, now: number): AgentAnswer | undefined {
+  #agentResponse(session: Session, job: Job | undefined, now: number): AgentResponse | undefined {
     const { heartbeats } = this.#deps
     const beat = heartbeats.of(session)
     const answer = beat && { answer: beat.answer, forMs: now - beat.since }

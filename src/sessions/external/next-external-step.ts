@@ -15,7 +15,7 @@ export const PATIENCE_MS = 15_000
 const NOTHING: Step = { do: 'nothing' }
 
 /** The answer of a session's agent, and for how many ms it has been the same. */
-export interface AgentAnswer extends Pick<Heartbeat, 'answer'> {
+export interface AgentResponse extends Pick<Heartbeat, 'answer'> {
   readonly forMs: number
 }
 
@@ -28,7 +28,7 @@ export interface AgentAnswer extends Pick<Heartbeat, 'answer'> {
 export function nextExternalStep(
   session: Session,
   job: Job | undefined,
-  agent: AgentAnswer | undefined,
+  agent: AgentResponse | undefined,
   usual: Step,
 ): Step {
   const { state, reason, reasonCode } = session

@@ -51,7 +51,7 @@ class LookupShell {
   readonly #lastLine = new RegExp(`\\n?\\n${this.#mark} (\\d+)\\n$`)
   readonly #child: ChildProcessByStdio<Socket, Socket, null>
   #output = ''
-  #answer: ((result: LookupResult) => void) | undefined
+  #resolve: ((result: LookupResult) => void) | undefined
 
   constructor() {
     // With its own process group, so that a lookup that hangs can be killed with it.
@@ -61,7 +61,7 @@ class LookupShell {
     }) as ChildProcessByStdio<Socket, Socket, null>
     const onEnd = () => {
       this.hasEnded = true
-      this.#answer?.({ stdout: '' })
+      this.#resolve?.({ stdout: '' })
     }
     this.#child.on('error', onEnd).on('exit', onEnd).unref()
     // Without free descriptors, there are no streams.
@@ -73,7 +73,7 @@ class LookupShell {
   async run(words: readonly string[], timeout: number): Promise<LookupResult> {
     let timer: NodeJS.Timeout | undefined
     const result = await new Promise<LookupResult>((resolve) => {
-      this.#answer = resolve
+      this.#resolve = resolve
       timer = setTimeout(resolve, timeout, { stdout: '' })
       this.#child.stdin?.write(`${words.join('\n')}\n\n`)
     })
@@ -93,6 +93,6 @@ class LookupShell {
     if (last === null) return
     const code = Number(last[1])
     const stdout = this.#output.slice(0, last.index)
-    this.#answer?.({ stdout, exitCode: code < NOT_RUN ? code : undefined })
+    this.#resolve?.({ stdout, exitCode: code < NOT_RUN ? code : undefined })
   }
 }

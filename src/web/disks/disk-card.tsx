@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react'
 import type { z } from 'zod'
-import type { disksAnswer } from '../../api/disks/disks.ts'
+import type { disksResponse } from '../../api/disks/disks.ts'
 import styles from '../admin/admin.module.css'
 import { Card } from '../admin/capacity-section.tsx'
 import { useRead } from '../api/use-read.ts'
@@ -11,7 +11,7 @@ import { Ago } from '../shell/ago.tsx'
 /** A tile of the dashboard: the fullest file systems of homes, or the largest users. */
 export function DiskCard({ of }: { of: 'fileSystems' | 'users' }): ReactNode {
   const every = { refetchInterval: 60_000 }
-  const { data } = useRead<z.output<typeof disksAnswer>>(['disks'], '/dashboard/disks', every)
+  const { data } = useRead<z.output<typeof disksResponse>>(['disks'], '/dashboard/disks', every)
   const now = useNow(every.refetchInterval)
   if (!data?.[of].length) return null
   const rows = data[of].map(({ user, bytes, fileSystem: { name, used, free }, readAt }) => {

@@ -1,7 +1,7 @@
 import { Alert, Group, Modal } from '@mantine/core'
 import { type ReactNode, useState } from 'react'
 import type { z } from 'zod'
-import type { diskAnswer } from '../../api/disks/disks.ts'
+import type { diskResponse } from '../../api/disks/disks.ts'
 import { useRead } from '../api/use-read.ts'
 import { formatBytes, formatBytesOf } from '../format/format-usage.ts'
 import { SmallButton } from '../shell/buttons.tsx'
@@ -14,7 +14,7 @@ const WARNING = { mb: 'md', color: 'var(--atelier-warn)', role: 'status' } as co
 /** The use of the home directory against its quota or the free space. With `isAlert`, it shows only warnings, also for teams. */
 export function DiskUse({ isAlert = false }: { isAlert?: boolean }): ReactNode {
   const [isOpen, setOpen] = useState(false)
-  const { data } = useRead<z.output<typeof diskAnswer>>(['disk'], '/files/disk', {
+  const { data } = useRead<z.output<typeof diskResponse>>(['disk'], '/files/disk', {
     refetchOnWindowFocus: true,
     // Only during a warning, because regular requests keep a helper running.
     refetchInterval: ({ state }) =>

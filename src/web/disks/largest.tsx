@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react'
 import type { z } from 'zod'
-import type { largestAnswer } from '../../files/disks/largest.ts'
+import type { largestResponse } from '../../files/disks/largest.ts'
 import styles from '../admin/admin.module.css'
 import { useRead } from '../api/use-read.ts'
 import { formatBytes } from '../format/format-usage.ts'
@@ -16,7 +16,7 @@ const HOW_TO_CLEAR = {
 
 /** The largest entries of the home directory, and what is safe to clear. */
 export function Largest(): ReactNode {
-  const { data, error, refetch } = useRead<z.output<typeof largestAnswer>>(
+  const { data, error, refetch } = useRead<z.output<typeof largestResponse>>(
     ['largest'],
     '/files/largest',
     { gcTime: 0 },

@@ -1,7 +1,7 @@
 /** The result of a request for permission to show notifications. */
-export type NotifyAnswer = 'granted' | 'denied' | 'dismissed' | 'unavailable'
+export type NotificationPermissionResult = 'granted' | 'denied' | 'dismissed' | 'unavailable'
 
-export async function requestNotifications(page: Window): Promise<NotifyAnswer> {
+export async function requestNotifications(page: Window): Promise<NotificationPermissionResult> {
   // On plain HTTP the class exists, but browsers refuse without asking.
   if (!('Notification' in page) || !page.isSecureContext) return 'unavailable'
   const answer = await Notification.requestPermission()

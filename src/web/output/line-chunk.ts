@@ -1,5 +1,5 @@
 import { styleAfter } from './escape-sequences.ts'
-import type { LinesAnswer, LineType, OutputSize } from './output-line.ts'
+import type { LinesResponse, LineType, OutputSize } from './output-line.ts'
 
 /** The number of lines in a chunk; chunks begin at multiples of it. */
 export const CHUNK_LINES = 200
@@ -23,7 +23,7 @@ export interface LineChunk {
 }
 
 /** Builds a chunk from a response of the API; its first line begins with the styles `before`. */
-export function chunkOf({ lines, bytes }: LinesAnswer, before: string): LineChunk {
+export function chunkOf({ lines, bytes }: LinesResponse, before: string): LineChunk {
   let style = before
   let length = 0
   const shown = lines.slice(0, CHUNK_LINES).map(({ text, type }) => {

@@ -7,7 +7,7 @@ import {
   type LineChunk,
   type ShownLine,
 } from './line-chunk.ts'
-import { grownSize, type LinesAnswer, type OutputSize } from './output-line.ts'
+import { grownSize, type LinesResponse, type OutputSize } from './output-line.ts'
 
 const AT_ONCE = 2
 // About 2 MB of text in memory, or 4 MB if it is not Latin.
@@ -25,7 +25,7 @@ export interface WindowsState {
 
 /** Loads the visible lines of a job's output on demand, and drops old ones when there are too many. */
 export class LineWindows {
-  readonly #read: (from: number, count: number, signal: AbortSignal) => Promise<LinesAnswer>
+  readonly #read: (from: number, count: number, signal: AbortSignal) => Promise<LinesResponse>
   readonly #chunks = new Map<number, LineChunk>()
   readonly #reading = new Map<number, AbortController>()
   readonly #listeners = new Set<() => void>()
@@ -39,7 +39,7 @@ export class LineWindows {
   constructor({
     read,
   }: {
-    read: (from: number, count: number, signal: AbortSignal) => Promise<LinesAnswer>
+    read: (from: number, count: number, signal: AbortSignal) => Promise<LinesResponse>
   }) {
     this.#read = read
   }
@@ -135,11 +135,11 @@ export class LineWindows {
     }
   }
 
-  #keep(index: number, answer: LinesAnswer, wanted: readonly number[]): void {
+  #keep(index: number, response: LinesResponse, wanted: readonly number[]): void {
     this.#chunks.delete(index)
-    this.#chunks.set(index, chunkOf(answer, this.#chunks.get(index - 1)?.after ?? ''))
+    this.#chunks.set(index, chunkOf(response, this.#chunks.get(index - 1)?.after ?? ''))
     for (const old of chunksToForget(this.#chunks, wanted, LIMITS)) this.#chunks.delete(old)
-    const { total, bytes, complete } = answer
+    const { total, bytes, complete } = response
     const size = grownSize(this.#state.size, { lines: total, bytes, complete })
     this.#tell({ size, error: null })
   }

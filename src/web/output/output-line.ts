@@ -15,7 +15,7 @@ export interface OutputSize {
 }
 
 /** The response of `GET /jobs/{id}/lines`. */
-export interface LinesAnswer {
+export interface LinesResponse {
   readonly lines: readonly OutputLine[]
   /** The number of the first line, from 0. */
   readonly from: number

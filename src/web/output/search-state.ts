@@ -5,7 +5,7 @@ const LEAST_BLOCK = 2000
 const MOST_BLOCK = 500_000
 
 /** The response of `GET /jobs/{id}/search`. */
-export interface SearchAnswer {
+export interface SearchResponse {
   readonly matches: readonly { readonly line: number; readonly text: string }[]
   /** The line to continue from; null at the end of the output. */
   readonly next: number | null
@@ -54,19 +54,19 @@ export function nextPart(search: Search): SearchPart | null {
 }
 
 /** Adds the response for a part to the search; `outputLines` is the number of lines at that time. */
-export function withAnswer(
+export function withResponse(
   search: Search,
   part: SearchPart,
-  answer: SearchAnswer,
+  response: SearchResponse,
   outputLines: number,
 ): Search {
   const { until } = part
-  const found = answer.matches.map(({ line }) => line)
+  const found = response.matches.map(({ line }) => line)
   if (until === null) {
     const last = search.lines.at(-1) ?? -1
     // The last line may be incomplete, so it is searched again when the output grows.
-    const to = answer.next ?? Math.max(search.to, outputLines - 1)
-    const isEnd = answer.next === null
+    const to = response.next ?? Math.max(search.to, outputLines - 1)
+    const isEnd = response.next === null
     const lines = [...search.lines, ...found.filter((line) => line > last)]
     return arrived({
       ...search,

@@ -3,7 +3,7 @@ import { useEffect, useState, useSyncExternalStore } from 'react'
 import { useServices } from '../api/services.tsx'
 import { doublingPause, ReconnectingSource } from '../live/reconnecting-source.ts'
 import { LineWindows, type WindowsState } from './line-windows.ts'
-import type { LinesAnswer, OutputSize } from './output-line.ts'
+import type { LinesResponse, OutputSize } from './output-line.ts'
 
 const LOST_AFTER_MS = 3000
 // Beyond the end of any output: the stream then reports only the size, and the visible lines are loaded separately.
@@ -23,7 +23,7 @@ export function useJobOutput(jobId: string): JobOutput {
       new LineWindows({
         read: (from, count, signal) => {
           const query = `from=${from}&count=${count}`
-          return api.request<LinesAnswer>('GET', `${pathOf(jobId)}/lines?${query}`, { signal })
+          return api.request<LinesResponse>('GET', `${pathOf(jobId)}/lines?${query}`, { signal })
         },
       }),
   )

@@ -5,10 +5,10 @@ import {
   gone,
   newSearch,
   nextPart,
-  withAnswer,
+  withResponse,
   withMoreOutput,
   type Search,
-  type SearchAnswer,
+  type SearchResponse,
   type SearchPart,
 } from './search-state.ts'
 import { pathOf } from './use-job-output.ts'
@@ -33,7 +33,7 @@ type Action =
   | {
       readonly do: 'answer'
       readonly part: SearchPart
-      readonly answer: SearchAnswer
+      readonly answer: SearchResponse
       readonly lines: number
     }
 
@@ -89,7 +89,7 @@ function reduce(search: Search | null, action: Action): Search | null {
   if (search === null) return null
   if (action.do === 'go') return gone(search, action.going)
   if (action.do === 'grow') return withMoreOutput(search)
-  return withAnswer(search, action.part, action.answer, action.lines)
+  return withResponse(search, action.part, action.answer, action.lines)
 }
 
 async function readPart(
@@ -101,15 +101,15 @@ async function readPart(
     part: { from, until },
     signal,
   }: { text: string; matchCase: boolean; part: SearchPart; signal: AbortSignal },
-): Promise<SearchAnswer> {
-  const matches: SearchAnswer['matches'][number][] = []
+): Promise<SearchResponse> {
+  const matches: SearchResponse['matches'][number][] = []
   for (let at: number | null = from; ;) {
     const query = new URLSearchParams({ text, from: String(at), limit: String(LIMIT) })
     if (matchCase) query.set('case', 'true')
     const path = `${pathOf(jobId)}/search?${query.toString()}`
-    const answer: SearchAnswer = await api.request<SearchAnswer>('GET', path, { signal })
-    matches.push(...answer.matches)
-    at = answer.next
+    const response: SearchResponse = await api.request<SearchResponse>('GET', path, { signal })
+    matches.push(...response.matches)
+    at = response.next
     // A part before the searched lines is only useful as a whole.
     if (until === null || at === null || at >= until) return { matches, next: at }
   }

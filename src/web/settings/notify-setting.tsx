@@ -1,11 +1,14 @@
 import { Alert, Text } from '@mantine/core'
 import { IconBellOff } from '@tabler/icons-react'
 import { useState, type ReactNode } from 'react'
-import { requestNotifications, type NotifyAnswer } from '../live/browser-notifications.ts'
+import {
+  requestNotifications,
+  type NotificationPermissionResult,
+} from '../live/browser-notifications.ts'
 import { SwitchSetting } from './switch-setting.tsx'
 import { useSettings } from './use-settings.ts'
 
-const PROBLEMS: Readonly<Record<Exclude<NotifyAnswer, 'granted'>, string>> = {
+const PROBLEMS: Readonly<Record<Exclude<NotificationPermissionResult, 'granted'>, string>> = {
   denied:
     'Your browser blocks notifications from this site. Allow them in the browser settings, then turn this on again.',
   dismissed: 'You did not allow notifications. Turn this on again to be asked again.',
@@ -16,7 +19,7 @@ const PROBLEMS: Readonly<Record<Exclude<NotifyAnswer, 'granted'>, string>> = {
 /** The switch for browser notifications. The browser asks for permission only when the user turns it on. */
 export function NotifySetting(): ReactNode {
   const [{ notify }, change] = useSettings()
-  const [answer, setAnswer] = useState<NotifyAnswer>('granted')
+  const [answer, setAnswer] = useState<NotificationPermissionResult>('granted')
   const turn = async (on: boolean): Promise<void> => {
     const given = on ? await requestNotifications(window) : 'granted'
     setAnswer(given)

@@ -62,7 +62,7 @@ export function useSignIn(): UseMutationResult<
       rememberNext(new URLSearchParams(window.location.search).get('next'))
       const token = takeToken()
       if (token !== '') mutate({ by: 'link', token })
-      const answer = takeAnswer()
+      const answer = takeResponse()
       if (answer !== undefined) mutate({ by: 'provider', answer })
       const saml = takeSamlReturn()
       if (saml !== undefined) mutate({ by: 'provider', saml })
@@ -138,7 +138,7 @@ function takeToken(): string {
 }
 
 // Removes the answer, which works once, from the address bar and the history.
-function takeAnswer(): string | undefined {
+function takeResponse(): string | undefined {
   const { search } = window.location
   const query = new URLSearchParams(search)
   if (!query.has('state') || !(query.has('code') || query.has('error'))) return undefined

@@ -20,7 +20,7 @@ import { metricsUrl } from '../../monitoring/metrics/metrics-url.ts'
 import { Scrape } from '../../monitoring/metrics/scrape.ts'
 import { SESSION_METRICS } from '../../monitoring/metrics/session-metrics.ts'
 import { scrapeTargets } from '../../monitoring/metrics/targets.ts'
-import { AnswerTimes, TRAFFIC_METRICS } from '../../monitoring/metrics/traffic-metrics.ts'
+import { ResponseTimes, TRAFFIC_METRICS } from '../../monitoring/metrics/traffic-metrics.ts'
 import { UPKEEP_METRICS, type UpkeepSource } from '../../monitoring/metrics/upkeep-metrics.ts'
 import { countAlarms } from '../../nodes/gossip-events.ts'
 import { healthOf } from '../../nodes/health/node-health.ts'
@@ -110,8 +110,8 @@ function scrapeOf(opened: OpenedNode, deps: MetricsDeps): Scrape {
   const { sessionCache, runningJobs: unfinished } = deps.work
   const { membership, nodes, lease } = joined
   const alarms = countAlarms(membership)
-  const answerTimes = new AnswerTimes()
-  servers.measureAnswers(answerTimes)
+  const answerTimes = new ResponseTimes()
+  servers.measureResponses(answerTimes)
   const starts = new SessionStarts({ node, sessionCache })
   const jobs = new JobCounts({ node, unfinished })
   const data = live.config.data.directory

@@ -10,7 +10,7 @@ import { LogRejections } from '../../nodes/gossip-events.ts'
 import { LoseNodes, RenewLease } from '../../nodes/node-lease.ts'
 import { Nodes, NodeWatch } from '../../nodes/nodes.ts'
 import type { DeadServers } from '../../nodes/recovery/dead-servers.ts'
-import { serverAnswers } from '../../nodes/recovery/server-answers.ts'
+import { isServerReachable } from '../../nodes/recovery/server-answers.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
 import type { NodeControls } from '../subject.ts'
 import type { PlacementSubject } from './placement.ts'
@@ -42,7 +42,7 @@ export function wireNodes(
     jobs: runningJobs,
     externalClusters,
     deadServers,
-    serverAnswers,
+    isServerReachable,
   })
   const nodeWatch = new NodeWatch({ nodes, news })
   actOnChanges(opened, hint)

@@ -93,7 +93,7 @@ export function wirePlacement(
       lastResorts: (mayWait: boolean) => maintenance.lastResorts(mayWait),
       standing: (name: string) => standingOf(joined.nodes.get(name), joined.nodes.now()),
       gpus: gpuPool,
-      answers: isReady,
+      isReachable: isReady,
       log,
     })
   return {

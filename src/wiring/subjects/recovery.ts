@@ -6,7 +6,7 @@ import { CheckHealth } from '../../nodes/health/check-health.ts'
 import { StartOutcomes } from '../../nodes/health/start-outcomes.ts'
 import { DeadServers } from '../../nodes/recovery/dead-servers.ts'
 import { FenceServers } from '../../nodes/recovery/fence-servers.ts'
-import { serverAnswers } from '../../nodes/recovery/server-answers.ts'
+import { isServerReachable } from '../../nodes/recovery/server-answers.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
 import type { PlacementSubject } from './placement.ts'
 import type { WorkSubject } from './work.ts'
@@ -53,7 +53,7 @@ export function wireRecovery(
         membership,
         lease,
         sessionCache,
-        serverAnswers,
+        isServerReachable,
         deadServers,
         audit,
         log,

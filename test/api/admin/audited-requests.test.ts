@@ -8,13 +8,13 @@ import { z } from 'zod'
 import { auditedRequests } from '../../../src/api/admin/audited-requests.ts'
 import { Api } from '../../../src/api/api.ts'
 import { OpenStreams } from '../../../src/api/event-stream.ts'
-import { errorAnswers } from '../../../src/api/middleware.ts'
+import { errorMiddleware } from '../../../src/api/middleware.ts'
 import { amongAll } from '../../../src/api/others.ts'
 import type { AuditEvent } from '../../../src/audit/audit-event.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 
 const pass: Koa.Middleware = (_ctx, next) => next()
-const common = { summary: '', params: { id: z.string() }, answers: { 204: { description: '' } } }
+const common = { summary: '', params: { id: z.string() }, responses: { 204: { description: '' } } }
 
 /** An API whose routes know nothing of the audit log. The id of a book is the name of its owner. */
 function library(events: AuditEvent[]): Koa {
@@ -65,7 +65,7 @@ function library(events: AuditEvent[]): Koa {
       },
     )
   }
-  const app = new Koa().use(errorAnswers(silent))
+  const app = new Koa().use(errorMiddleware(silent))
   for (const middleware of api.middleware()) app.use(middleware)
   return app
 }

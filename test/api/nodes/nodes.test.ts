@@ -45,7 +45,7 @@ function nodesOf(rows: Map<string, ReturnType<typeof nodeView>>) {
     membership: new SingleMembership(local),
     sessionCache,
     jobs,
-    serverAnswers: async () => false,
+    isServerReachable: async () => false,
     deadServers: { declare: async () => undefined },
     externalClusters: { isShared: () => false },
   })

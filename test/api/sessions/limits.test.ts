@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import Koa, { type Middleware } from 'koa'
 import t, { type Test } from 'tap'
-import { errorAnswers } from '../../../src/api/middleware.ts'
+import { errorMiddleware } from '../../../src/api/middleware.ts'
 import { clientKey, FailureLimit, RateLimit } from '../../../src/api/rate-limit.ts'
 import { OpenStreams } from '../../../src/api/event-stream.ts'
 import { silent } from '../../fixtures/silent-log.ts'
@@ -11,7 +11,7 @@ async function serve(
   t: Test,
   middleware: Middleware,
 ): Promise<(path: string) => Promise<Response>> {
-  const app = new Koa().use(errorAnswers(silent)).use(middleware)
+  const app = new Koa().use(errorMiddleware(silent)).use(middleware)
   const server = app.listen(0, '127.0.0.1')
   await once(server, 'listening')
   t.teardown(() => void server.close())

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import Koa from 'koa'
 import t, { type Test } from 'tap'
-import { errorAnswers, ownOrigin } from '../../../src/api/middleware.ts'
+import { errorMiddleware, ownOrigin } from '../../../src/api/middleware.ts'
 import { samlReturn } from '../../../src/api/sign-in/saml-return.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 
@@ -13,7 +13,7 @@ async function poster(t: Test, method: 'saml' | 'openid') {
   const webDirectory = t.testdir({ 'index.html': '<head></head>' })
   const ways = () => ({ method, signInUrl: null, signOutUrl: null, linkCommand: '' })
   const app = new Koa()
-  app.use(errorAnswers(silent)).use(samlReturn({ webDirectory, ways })).use(ownOrigin())
+  app.use(errorMiddleware(silent)).use(samlReturn({ webDirectory, ways })).use(ownOrigin())
   const server = app.listen(0, '127.0.0.1')
   await once(server, 'listening')
   t.teardown(() => void server.close().closeAllConnections())

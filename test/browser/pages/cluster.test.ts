@@ -2,7 +2,7 @@ import t from 'tap'
 import { withBuiltInDatabase } from '../../fixtures/postgres/built-in-database.ts'
 import { until } from '../../fixtures/until.ts'
 import { SPREAD_SESSIONS, THREE_NODES } from '../cluster-scenes.ts'
-import { answerWith } from '../scenes.ts'
+import { mockResponses } from '../scenes.ts'
 import { sharedBrowser } from '../shared-browser.ts'
 
 t.test('a cluster in the browser', async (t) => {
@@ -31,7 +31,7 @@ t.test('a cluster in the browser', async (t) => {
 
   await t.test('a node is drained and undrained with the keyboard alone', async () => {
     const page = await context.newPage()
-    await answerWith(page, { nodes: THREE_NODES })
+    await mockResponses(page, { nodes: THREE_NODES })
     await page.goto(`${address}/cluster`)
     await page.getByRole('button', { name: 'Drain node-1', exact: true }).focus()
     await page.keyboard.press('Enter')
@@ -52,7 +52,7 @@ t.test('a cluster in the browser', async (t) => {
 
   await t.test('one click restarts a lost session on another node', async () => {
     const page = await context.newPage()
-    await answerWith(page, { sessions: SPREAD_SESSIONS })
+    await mockResponses(page, { sessions: SPREAD_SESSIONS })
     await page.goto(address)
     await page.getByText(/^Server node-2 has been lost since/).waitFor()
     await page

@@ -2,7 +2,7 @@ import t from 'tap'
 import { until } from '../../fixtures/until.ts'
 import { has } from '../admin-scenes.ts'
 import { someProjects } from '../dashboard-scenes.ts'
-import { answerWith, sessionView } from '../scenes.ts'
+import { mockResponses, sessionView } from '../scenes.ts'
 import { sharedBrowser } from '../shared-browser.ts'
 
 t.test('the dashboard in the browser', async (t) => {
@@ -73,7 +73,7 @@ t.test('the dashboard in the browser', async (t) => {
     'a user filters the history by keyboard, and the URL contains the filter',
     async (t) => {
       const page = await context.newPage()
-      await answerWith(page, has({}))
+      await mockResponses(page, has({}))
       await page.goto(`${address}/admin/history`)
       await page.getByRole('button', { name: 'Show more' }).click()
       await until(async () => (await page.getByRole('row').count()) === 15)
@@ -90,7 +90,7 @@ t.test('the dashboard in the browser', async (t) => {
   await t.test('an administrator must confirm to stop the job of another user', async (t) => {
     const page = await context.newPage()
     const asked: string[] = []
-    await answerWith(page, has({ series: 'none' }))
+    await mockResponses(page, has({ series: 'none' }))
     await page.route('**/api/v1/jobs/*/stop', (route) => {
       asked.push(`${new URL(route.request().url()).pathname} ${route.request().postData() ?? ''}`)
       return route.fulfill({ status: 202, contentType: 'application/json', body: '{}' })
@@ -115,7 +115,7 @@ t.test('the dashboard in the browser', async (t) => {
 
   await t.test('a project opens in a new session in its folder', async (t) => {
     const page = await context.newPage()
-    await answerWith(page, { ...has({ projects: someProjects() }), sessions: [] })
+    await mockResponses(page, { ...has({ projects: someProjects() }), sessions: [] })
     let body: unknown
     await page.route(/\/api\/v1\/sessions$/, (route) => {
       if (route.request().method() !== 'POST') return route.fallback()

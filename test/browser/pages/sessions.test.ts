@@ -1,5 +1,5 @@
 import t from 'tap'
-import type { SessionAnswer } from '../../fixtures/api.ts'
+import type { SessionResponse } from '../../fixtures/api.ts'
 import { until } from '../../fixtures/until.ts'
 import { sharedBrowser } from '../shared-browser.ts'
 
@@ -53,7 +53,7 @@ t.test('a user opens the web app of a session from its menu', async (t) => {
 
 t.test('the dialog for new sessions shows the limits of the user', async (t) => {
   const { page, user, address, configure, screenshot, errors } = await sharedBrowser(t)
-  const { body } = await user.request<{ items: SessionAnswer[] }>('GET', '/api/v1/sessions')
+  const { body } = await user.request<{ items: SessionResponse[] }>('GET', '/api/v1/sessions')
   for (const { id } of body.items) await user.request('DELETE', `/api/v1/sessions/${id}?force=true`)
   await configure(`[limits."*"]
 sessions = 2

@@ -4,7 +4,7 @@ import { ApiUser } from '../../fixtures/api.ts'
 import type { Laptop } from '../../fixtures/clients/laptop.ts'
 import type { Recorder } from '../history.ts'
 import type { Site } from '../site/site.ts'
-import { type Answer, Client, errorOf } from '../users/client.ts'
+import { type HttpResponse, Client, errorOf } from '../users/client.ts'
 import { marksIn } from './marks.ts'
 
 /** How long a person waits for anything, in ms. Real IDEs start slowly on a busy machine. */
@@ -75,7 +75,7 @@ export class Person {
   }
 
   /** Sends a request to the API, and records the marked texts in its answer. */
-  async request<T>(method: string, path: string, body?: object): Promise<Answer<T>> {
+  async request<T>(method: string, path: string, body?: object): Promise<HttpResponse<T>> {
     const { recorder } = this.#deps
     const answer = await this.client.request<T>(method, `/api/v1${path}`, {
       ...(body && { body }),

@@ -8,7 +8,7 @@ export const PATIENCE_MS = 15_000
 const dispatcher = new Agent()
 
 /** A response. The status is 0 if there was none, and the body is then the error. */
-export interface Answer<T = unknown> {
+export interface HttpResponse<T = unknown> {
   readonly status: number
   readonly headers: Readonly<Record<string, string | string[] | undefined>>
   /** Parsed if it is JSON. Only a successful response has the type `T`. */
@@ -27,7 +27,7 @@ export async function send<T>(
   method: string,
   url: string,
   { body, headers, patience = PATIENCE_MS }: RequestOptions,
-): Promise<Answer<T>> {
+): Promise<HttpResponse<T>> {
   try {
     const response = await request(url, {
       method,
@@ -46,7 +46,7 @@ export async function send<T>(
 }
 
 /** Describes a response that is an error. */
-export function errorOf({ status, body }: Answer): string {
+export function errorOf({ status, body }: HttpResponse): string {
   return `${status} ${typeof body === 'string' ? body : JSON.stringify(body)}`.slice(0, 300)
 }
 
@@ -112,7 +112,7 @@ export class Client {
     method: string,
     path: string,
     options: RequestOptions & { readonly address?: string } = {},
-  ): Promise<Answer<T>> {
+  ): Promise<HttpResponse<T>> {
     const headers = { cookie: this.cookieFor(path), ...options.headers }
     const url = (options.address ?? this.address) + path
     const answer = await send<T>(method, url, { ...options, headers })
@@ -130,7 +130,7 @@ export class Client {
     method: string,
     path: string,
     options?: RequestOptions,
-  ): Promise<Answer<T>> {
+  ): Promise<HttpResponse<T>> {
     const began = this.recorder.now()
     const answer = await this.request<T>(method, `/api/v1${path}`, options)
     const { status } = answer

@@ -42,10 +42,10 @@ interface Asked {
   readonly key: unknown
 }
 
-type Answer = (asked: Asked, response: ServerResponse) => unknown
+type HttpResponse = (asked: Asked, response: ServerResponse) => unknown
 
 /** Starts an API that responds with the result of `answer` and records its requests. */
-async function fakeApi(t: Test, answer: Answer) {
+async function fakeApi(t: Test, answer: HttpResponse) {
   const requests: Asked[] = []
   const server = createServer((request, response) => void handle(request, response))
   const handle = async (request: IncomingMessage, response: ServerResponse) => {

@@ -1,6 +1,6 @@
 import t from 'tap'
 import { formatAgo, parseDeadline } from '../../../src/cli/options/times.ts'
-import { fakeApi, type Answer } from '../fixtures/fake-api.ts'
+import { fakeApi, type HttpResponse } from '../fixtures/fake-api.ts'
 import { run, runWith } from '../fixtures/run.ts'
 
 const node = {
@@ -178,7 +178,7 @@ t.test('node drain fails if the node that answers ignores the deadline', async (
 })
 
 t.test('node drain --wait ends if the node cannot be drained', async (t) => {
-  const cases: [answer: Answer, code: string][] = [
+  const cases: [answer: HttpResponse, code: string][] = [
     [[200, { items: [node] }], 'NODE_UNDRAINED'],
     [[200, { items: [failed] }], 'NODE_NOT_FOUND'],
     [[401, failure('TOKEN_INVALID', 'It was revoked.')], 'TOKEN_INVALID'],

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { ApiUser, type SessionAnswer } from '../../fixtures/api.ts'
+import { ApiUser, type SessionResponse } from '../../fixtures/api.ts'
 import { configurableAtelier } from '../../fixtures/configurable-atelier.ts'
 import { endSession } from '../../fixtures/shared-atelier.ts'
 import { until } from '../../fixtures/until.ts'
@@ -14,7 +14,7 @@ t.test('idempotency keys and rate limits', async (t) => {
       body: JSON.stringify(body),
     })
     const { status, headers } = response
-    return { status, headers, body: (await response.json()) as SessionAnswer }
+    return { status, headers, body: (await response.json()) as SessionResponse }
   }
 
   await t.test(
@@ -38,7 +38,7 @@ t.test('idempotency keys and rate limits', async (t) => {
       const races = await Promise.all([1, 2, 3].map(() => post('two', { ide: 'jupyterlab' })))
       t.equal(new Set(races.map(({ body }) => body.id)).size, 1)
       t.strictSame([...new Set(races.map(({ status }) => status))], [201])
-      const { body } = await user.request<{ items: SessionAnswer[] }>('GET', '/api/v1/sessions')
+      const { body } = await user.request<{ items: SessionResponse[] }>('GET', '/api/v1/sessions')
       t.equal(body.items.length, 2)
       for (const session of body.items) await endSession(user, session)
     },

@@ -2,14 +2,14 @@ import { readFile } from 'node:fs/promises'
 import { getPriority } from 'node:os'
 import t from 'tap'
 import { groupsOf } from '../../../src/system/accounts/accounts.ts'
-import type { SessionAnswer } from '../../fixtures/api.ts'
+import type { SessionResponse } from '../../fixtures/api.ts'
 import { configurableAtelier } from '../../fixtures/configurable-atelier.ts'
 import { runInSession, told } from '../../fixtures/sessions/plain-ide.ts'
 import { endSession } from '../../fixtures/shared-atelier.ts'
 import { until } from '../../fixtures/until.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 
-interface ErrorAnswer {
+interface ErrorResponse {
   readonly error: { readonly code: string; readonly message: string }
 }
 
@@ -66,7 +66,7 @@ t.test('limits apply to users and their sessions and change with SIGHUP', async 
         { name: 'large', title: 'Large', cpus: 1, memoryBytes: 300 * MIB },
       ]),
     )
-    const refused = await user.request<ErrorAnswer>('POST', '/api/v1/sessions', { ide: 'vscode' })
+    const refused = await user.request<ErrorResponse>('POST', '/api/v1/sessions', { ide: 'vscode' })
     t.match(refused, { status: 403, body: { error: { code: 'IDE_NOT_ALLOWED' } } })
     t.match(refused.body.error.message, /You can start: jupyterlab, rstudio/)
     const unknown = { ide: 'jupyterlab', profile: 'huge' }
@@ -96,7 +96,9 @@ t.test('limits apply to users and their sessions and change with SIGHUP', async 
 
   await t.test('a start over the session limit is refused with the reason', async (t) => {
     const start = () =>
-      user.request<SessionAnswer & ErrorAnswer>('POST', '/api/v1/sessions', { ide: 'jupyterlab' })
+      user.request<SessionResponse & ErrorResponse>('POST', '/api/v1/sessions', {
+        ide: 'jupyterlab',
+      })
     const answers = await Promise.all(Array.from({ length: 5 }, start))
     const started = answers.filter(({ status }) => status === 201)
     t.equal(started.length, 1)

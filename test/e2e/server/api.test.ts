@@ -1,12 +1,12 @@
 import t from 'tap'
 import { WebSocket } from 'ws'
-import { ApiUser, signIn, type SessionAnswer } from '../../fixtures/api.ts'
+import { ApiUser, signIn, type SessionResponse } from '../../fixtures/api.ts'
 import { TestCli } from '../../fixtures/cli.ts'
 import { endSession, sharedAtelier } from '../../fixtures/shared-atelier.ts'
 import { until } from '../../fixtures/until.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 
-interface ErrorAnswer {
+interface ErrorResponse {
   readonly error: { readonly code: string; readonly message: string }
 }
 
@@ -60,7 +60,7 @@ t.test('the API of one server', async (t) => {
         ['GET', '/nothing', undefined, 404, /no page or resource at this address/],
       ]
     for (const [method, path, body, status, message] of cases) {
-      const answer = await user.request<ErrorAnswer>(method, `/api/v1${path}`, body)
+      const answer = await user.request<ErrorResponse>(method, `/api/v1${path}`, body)
       t.match(
         { status: answer.status, message: answer.body.error.message },
         { status, message },
@@ -93,7 +93,7 @@ t.test('the API of one server', async (t) => {
     })().catch(() => undefined)
 
     const wanted = { ide: 'jupyterlab', name: '  first  ' }
-    const { status, headers, body } = await user.request<SessionAnswer>(
+    const { status, headers, body } = await user.request<SessionResponse>(
       'POST',
       '/api/v1/sessions',
       wanted,
@@ -116,12 +116,12 @@ t.test('the API of one server', async (t) => {
     t.equal((await user.fetch(`${body.url}api/status`)).status, 200)
     t.match(events.join(''), new RegExp(`event: session\ndata: .*"id":"${body.id}"`))
 
-    const stale = await user.request<ErrorAnswer>('PATCH', `/api/v1/sessions/${body.id}`, {
+    const stale = await user.request<ErrorResponse>('PATCH', `/api/v1/sessions/${body.id}`, {
       name: 'x',
       version: 1,
     })
     t.match(stale, { status: 409, body: { error: { code: 'VERSION_CONFLICT' } } })
-    const renamed = await user.request<SessionAnswer>('PATCH', `/api/v1/sessions/${body.id}`, {
+    const renamed = await user.request<SessionResponse>('PATCH', `/api/v1/sessions/${body.id}`, {
       name: 'second',
     })
     t.match(renamed, { status: 200, body: { name: 'second' } })

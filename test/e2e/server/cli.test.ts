@@ -1,5 +1,5 @@
 import t from 'tap'
-import { signIn, type SessionAnswer } from '../../fixtures/api.ts'
+import { signIn, type SessionResponse } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { TestCli } from '../../fixtures/cli.ts'
 import { withBuiltInDatabase } from '../../fixtures/postgres/built-in-database.ts'
@@ -13,7 +13,7 @@ t.test('sessions from the command line', async (t) => {
 
   await t.test('a session is started, listed and opened', async (t) => {
     const start = ['session', 'start', 'jupyterlab', '--name', 'my thesis', '--wait']
-    const session = await cli.json<SessionAnswer>(...start)
+    const session = await cli.json<SessionResponse>(...start)
     t.match(session, { name: 'my thesis', ide: 'jupyterlab', state: 'Active' })
     id = session.id
     const { stdout } = await cli.run('session', 'list')
@@ -57,7 +57,7 @@ t.test('sessions from the command line', async (t) => {
     const stopping = await cli.run('session', 'stop', id)
     t.match(stopping, { code: 0, stdout: `${id}  Stopping\n` })
     await user.untilState(id, 'Stopped')
-    const again = await cli.json<SessionAnswer>('session', 'restart', id)
+    const again = await cli.json<SessionResponse>('session', 'restart', id)
     t.match(again, { id, name: 'my thesis', ide: 'jupyterlab', state: 'Starting' })
     t.match(await cli.run('session', 'restart', id), { code: 1, stderr: /has not ended/ })
     t.match(await cli.run('session', 'stop', id, '--force'), { code: 0 })

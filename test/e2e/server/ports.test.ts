@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 import t from 'tap'
 import { WebSocket } from 'ws'
 import { ownTrackingPlace } from '../../../src/launcher/plugins/local/cgroup-places.ts'
-import type { ApiUser, SessionAnswer } from '../../fixtures/api.ts'
+import type { ApiUser, SessionResponse } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { TestCli } from '../../fixtures/cli.ts'
 import { runInSession } from '../../fixtures/sessions/plain-ide.ts'
@@ -31,7 +31,7 @@ t.test('web apps of sessions', async (t) => {
   await copyFile(SOURCE, program)
   const [one, other] = await Promise.all([user.start('jupyterlab'), user.start('jupyterlab')])
   /** Starts the app in a session. In `line`, `app` stands for the command of the app. */
-  const startApp = async (session: SessionAnswer, mark: string, wanted = 0, line = 'app') => {
+  const startApp = async (session: SessionResponse, mark: string, wanted = 0, line = 'app') => {
     const app = `/usr/bin/python3 '${program}' ${wanted} ${mark}`
     const body = line.replace('app', app)
     const response = await user.fetch(`${session.url}api/run`, { method: 'POST', body })
@@ -43,7 +43,7 @@ t.test('web apps of sessions', async (t) => {
     return { port: Number(port), pid: Number(pid) }
   }
   const { port, pid } = await startApp(one, 'one')
-  const at = (session: SessionAnswer, wanted: number, rest = '') =>
+  const at = (session: SessionResponse, wanted: number, rest = '') =>
     `${session.url}p/${wanted}/${rest}`
 
   await t.test('the owner reaches an app, which gets its path prefix in a header', async (t) => {
@@ -186,7 +186,7 @@ t.test('web apps of sessions', async (t) => {
   await endSession(user, other)
 })
 
-async function portsOf(user: ApiUser, { id }: SessionAnswer): Promise<readonly number[]> {
+async function portsOf(user: ApiUser, { id }: SessionResponse): Promise<readonly number[]> {
   const path = `/api/v1/sessions/${id}/ports`
   const { body } = await user.request<{ items: { port: number }[] }>('GET', path)
   return body.items.map(({ port }) => port)

@@ -18,7 +18,7 @@ interface Token {
   readonly token: string
 }
 
-interface ErrorAnswer {
+interface ErrorResponse {
   readonly error: { readonly code: string; readonly message: string }
 }
 
@@ -80,7 +80,7 @@ t.test('API tokens of one server', async (t) => {
       [{ ...good, user: 'root' }, /user/],
     ]
     for (const [wanted, says] of cases) {
-      const { status, body } = await user.request<ErrorAnswer>('POST', '/api/v1/tokens', wanted)
+      const { status, body } = await user.request<ErrorResponse>('POST', '/api/v1/tokens', wanted)
       t.match({ status, message: body.error.message }, { status: 400, message: says })
     }
     t.match(await user.request('DELETE', '/api/v1/tokens/none'), {

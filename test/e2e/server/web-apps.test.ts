@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
 import { WebSocket } from 'ws'
-import { type SessionAnswer, signIn } from '../../fixtures/api.ts'
+import { type SessionResponse, signIn } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { TestCli } from '../../fixtures/cli.ts'
 import { endSession, sharedAtelier } from '../../fixtures/shared-atelier.ts'
@@ -23,7 +23,7 @@ t.test('web apps at their own addresses', async (t) => {
   const program = join(await dataDirectory(t), 'web-app.py')
   await copyFile(SOURCE, program)
   const session = await user.start('jupyterlab')
-  const startApp = async (of: SessionAnswer, mark: string): Promise<number> => {
+  const startApp = async (of: SessionResponse, mark: string): Promise<number> => {
     const body = `/usr/bin/python3 '${program}' 0 ${mark}`
     const response = await user.fetch(`${of.url}api/run`, { method: 'POST', body })
     const reader = response.body?.getReader()

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { AtelierError } from '../../../src/errors.ts'
 import { nodeUnreachable, sessionLost } from '../../../src/nodes/peers/known-peers.ts'
-import { errorAnswer, isNavigation } from '../../../src/gateway/proxy/error-answers.ts'
+import { errorResponse, isNavigation } from '../../../src/gateway/proxy/error-answers.ts'
 import { upstreamError } from '../../../src/gateway/proxy/target.ts'
 
 const page = { method: 'GET', url: '/s/abc/lab', headers: { 'sec-fetch-mode': 'navigate' } }
@@ -23,39 +23,39 @@ t.test(
   'if a session is starting or has ended, its pages redirect to its status page',
   async (t) => {
     for (const code of ['SESSION_NOT_READY', 'SESSION_ENDED'] as const) {
-      const answer = errorAnswer(new AtelierError(code), page)
+      const answer = errorResponse(new AtelierError(code), page)
       t.match(answer, { status: 302, headers: { location: '/sessions/abc' } })
     }
   },
 )
 
 t.test('scripts get errors as JSON, with a Retry-After header', async (t) => {
-  const answer = errorAnswer(new AtelierError('SESSION_NOT_READY'), script)
+  const answer = errorResponse(new AtelierError('SESSION_NOT_READY'), script)
   t.match(answer, { status: 503, headers: { 'retry-after': '1' } })
   t.match(JSON.parse(answer.body), { error: { code: 'SESSION_NOT_READY' } })
 })
 
 t.test('JupyterLab gets an answer that it shows if the session has ended', async (t) => {
-  const { status, body } = errorAnswer(new AtelierError('SESSION_ENDED'), script)
+  const { status, body } = errorResponse(new AtelierError('SESSION_ENDED'), script)
   t.equal(status, 424)
   const message = 'This session has ended. Start it again to continue.'
   t.strictSame(JSON.parse(body), { error: { code: 'SESSION_ENDED', message }, message })
   const app = { ...script, url: '/s/abc/p/8050/data' }
-  t.equal(errorAnswer(new AtelierError('SESSION_ENDED'), app).status, 410, 'web apps get 410')
+  t.equal(errorResponse(new AtelierError('SESSION_ENDED'), app).status, 410, 'web apps get 410')
 })
 
 t.test('users to whom a web app is not open learn that its owner may have closed it', async (t) => {
   for (const url of ['/apps/abc/8050/', '/s/abc/.app/8050/']) {
-    const { status, body } = errorAnswer(new AtelierError('SESSION_NOT_FOUND'), { ...page, url })
+    const { status, body } = errorResponse(new AtelierError('SESSION_NOT_FOUND'), { ...page, url })
     t.equal(status, 404)
     t.match(body, /<h1>This web app [^<]* not open for you/)
   }
-  t.match(errorAnswer(new AtelierError('SESSION_NOT_FOUND'), page).body, '<h1>This session')
+  t.match(errorResponse(new AtelierError('SESSION_NOT_FOUND'), page).body, '<h1>This session')
 })
 
 t.test('an error page contains the escaped message and no internal details', async (t) => {
   const error = new AtelierError('IDE_UNREACHABLE', '<script>"a"</script>', { cause: 'secret' })
-  const { status, headers, body } = errorAnswer(error, { ...page, url: '/s/abc/<b>' })
+  const { status, headers, body } = errorResponse(error, { ...page, url: '/s/abc/<b>' })
   t.equal(status, 502)
   t.match(headers['content-type'], 'text/html')
   t.match(body, '&#60;script&#62;')
@@ -67,10 +67,10 @@ t.test('an error page shows the problem as its title and the advice below', asyn
     'PORT_NOT_SERVED',
     'Nothing listens on port 1.5. Start it. Reload.',
   )
-  const { body } = errorAnswer(error, page)
+  const { body } = errorResponse(error, page)
   t.match(body, '<title>Nothing listens on port 1.5. · Atelier</title>')
   t.match(body, '<p>Start it. Reload.</p>')
-  t.match(errorAnswer(new AtelierError('IDE_TIMEOUT'), page).body, '<p>A long computation')
+  t.match(errorResponse(new AtelierError('IDE_TIMEOUT'), page).body, '<p>A long computation')
 })
 
 t.test('an error page about a node names the node and reloads without a script', async (t) => {
@@ -93,7 +93,7 @@ t.test('an error page about a node names the node and reloads without a script',
       'Your session keeps running. Try again shortly.',
     ],
   ] as const) {
-    const { status, headers, body } = errorAnswer(error, page)
+    const { status, headers, body } = errorResponse(error, page)
     t.equal(status, 503)
     t.equal(headers['retry-after'], '1')
     t.match(body, `<h1>${heading}</h1>`)
@@ -103,11 +103,11 @@ t.test('an error page about a node names the node and reloads without a script',
     t.match(body, '<a href="/">My sessions</a>')
     t.notMatch(body, '10.0.0.2')
   }
-  t.notMatch(errorAnswer(new AtelierError('IDE_TIMEOUT'), page).body, 'http-equiv')
+  t.notMatch(errorResponse(new AtelierError('IDE_TIMEOUT'), page).body, 'http-equiv')
 })
 
 t.test('the API returns errors as JSON, even to browsers', async (t) => {
-  const answer = errorAnswer(new AtelierError('NODE_UNREACHABLE'), { ...page, url: '/api/v1/x' })
+  const answer = errorResponse(new AtelierError('NODE_UNREACHABLE'), { ...page, url: '/api/v1/x' })
   t.match(JSON.parse(answer.body), { error: { code: 'NODE_UNREACHABLE' } })
 })
 

@@ -194,15 +194,15 @@ t.test('a response without a body may have a Content-Length header', async (t) =
 
 t.test('the browser gets the headers of a stream before its first data', async (t) => {
   const ide = await upstream(t)
-  const answers: ServerResponse[] = []
+  const responses: ServerResponse[] = []
   ide.server.on('request', (_request, response: ServerResponse) => {
-    answers.push(response)
+    responses.push(response)
     response.writeHead(200, { 'content-type': 'text/event-stream' }).flushHeaders()
   })
   const { port } = await stage(t, { sessions: [session('one', ide.path)] })
   const request = httpRequest({ port, path: '/s/one/events', agent: false })
   request.end()
   const [response] = (await once(request, 'response')) as [IncomingMessage]
-  answers[0]?.end('data: 1\n\n')
+  responses[0]?.end('data: 1\n\n')
   t.equal(String(await response.toArray()), 'data: 1\n\n')
 })

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { WebSocket, WebSocketServer } from 'ws'
 import { AppAddress } from '../../../src/ides/apps/front/app-address.ts'
-import { answersWithoutSecret } from '../../../src/ides/apps/front/open-port.ts'
+import { respondsWithoutSecret } from '../../../src/ides/apps/front/open-port.ts'
 import { webBackend } from '../../../src/ides/apps/front/web-backend.ts'
 
 const uid = process.getuid?.() ?? 0
@@ -107,7 +107,7 @@ t.test('a request without the secret shows whether the app checks it', async (t)
     )
     const place = { socket: '/none', port: await listen(t, app), uid }
     t.equal(
-      await answersWithoutSecret(place, { prefix: '/s/i', secretHeader }),
+      await respondsWithoutSecret(place, { prefix: '/s/i', secretHeader }),
       isOpen,
       `${status} ${location}`,
     )

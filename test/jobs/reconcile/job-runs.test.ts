@@ -106,9 +106,9 @@ t.test('the state of a job is unknown if its cluster does not respond', async (t
   const look = await runs.look()
   const job = workbenchJob({ id: 'b', cluster: 'Slurm', jobId: 'Slurm:1', ...handed })
   t.equal(await runs.see(job, look), 'unknown')
-  t.equal(look.answersFor(workbenchJob()), true, 'the default cluster responds')
+  t.equal(look.hasResponseFor(workbenchJob()), true, 'the default cluster responds')
   t.equal(
-    look.answersFor(workbenchJob({ cluster: 'Gone' })),
+    look.hasResponseFor(workbenchJob({ cluster: 'Gone' })),
     false,
     'a removed cluster does not respond',
   )

@@ -5,7 +5,7 @@ import {
   type SeenJob,
 } from '../../../src/jobs/reconcile/next-job-step.ts'
 import { FORGOTTEN, NOT_KNOWN } from '../../../src/jobs/job-sentences.ts'
-import { noAnswerSentence } from '../../../src/sessions/lost-sentences.ts'
+import { noResponseSentence } from '../../../src/sessions/lost-sentences.ts'
 import type { WorkbenchJob } from '../../../src/jobs/workbench-job.ts'
 import type { Job } from '../../../src/launcher/service/job.ts'
 import { launcherJob, workbenchJob } from '../../fixtures/jobs/job.ts'
@@ -21,7 +21,7 @@ const RUNNING = {
   startedAt: new Date(NOW - 50_000),
 } as const
 const STOPPED = { desired: 'stopped', reason: 'Stopped by its owner.' } as const
-const AWAY = noAnswerSentence(null)
+const AWAY = noResponseSentence(null)
 const seen = launcherJob()
 
 const facts: JobFacts = {

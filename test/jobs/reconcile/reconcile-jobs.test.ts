@@ -13,7 +13,7 @@ import {
   turnSentence,
 } from '../../../src/jobs/job-sentences.ts'
 import { HelperUnavailable } from '../../../src/sessions/helper/helper-error.ts'
-import { noAnswerSentence } from '../../../src/sessions/lost-sentences.ts'
+import { noResponseSentence } from '../../../src/sessions/lost-sentences.ts'
 import { JobWatch } from '../../../src/jobs/reconcile/job-watch.ts'
 import { RunningJobs } from '../../../src/jobs/running-jobs.ts'
 import type { WorkbenchJob } from '../../../src/jobs/workbench-job.ts'
@@ -44,7 +44,7 @@ class MemoryLauncher {
   readonly submitted: string[] = []
   isAway = false
   refusal: Error | undefined
-  losesAnswer = false
+  losesResponse = false
   /** What new jobs have besides their submission. */
   beginning: Partial<Job> = {}
 
@@ -64,7 +64,7 @@ class MemoryLauncher {
         ...this.beginning,
       })
     this.jobs.set(job.id, job)
-    if (!this.losesAnswer) return job
+    if (!this.losesResponse) return job
     throw new AtelierError('LAUNCHER_UNAVAILABLE')
   }
 
@@ -218,9 +218,9 @@ t.test('runs again at once after a change, but not while jobs just run or end', 
 t.test('does not repeat a submission whose response was lost', async (t) => {
   for (const status of ['Running', 'Finished', 'Killed'] as const) {
     const node = nodeWith([A])
-    node.launcher.losesAnswer = true
+    node.launcher.losesResponse = true
     await node.run()
-    t.match(node.job(), { jobId: null, reason: noAnswerSentence(null) })
+    t.match(node.job(), { jobId: null, reason: noResponseSentence(null) })
     node.launcher.end('L-a', { status })
     await node.run(2)
     const outputBytes = status === 'Running' ? null : TOTALS.outputBytes
@@ -252,7 +252,7 @@ t.test('while the Launcher is unavailable, a job waits and shows the reason', as
   t.strictSame(node.logged.warn, [], 'a node without jobs does not warn')
   node.store.rows.set(A.id, A)
   await node.run()
-  t.match(node.job(), { reason: noAnswerSentence(null), submittedAt: null })
+  t.match(node.job(), { reason: noResponseSentence(null), submittedAt: null })
   t.match(node.logged.warn, strictly([{ err: { code: 'LAUNCHER_UNAVAILABLE' } }]))
   node.launcher.isAway = false
   await node.run()
@@ -272,7 +272,7 @@ t.test('a job that the only Launcher rejects fails with the reason', async (t) =
 t.test('retries after a temporary error, and says why if the owner can use that', async (t) => {
   const helper = new HelperUnavailable({ cluster: 'pods', isPending: true, status: '' })
   for (const [error, reason] of [
-    [new AtelierError('LAUNCHER_UNAVAILABLE'), noAnswerSentence(null)],
+    [new AtelierError('LAUNCHER_UNAVAILABLE'), noResponseSentence(null)],
     [helper, helper.message],
     [new AtelierError('DATABASE_UNAVAILABLE'), null],
     [new AtelierError('NAME_SERVICE_UNAVAILABLE'), null],

@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import type { Fault, Wire } from './fixtures/broken-plugin.ts'
 import {
-  answered,
+  respondInstead,
   changeRequests,
   said,
   submitted,
@@ -309,7 +309,7 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'never ends a usage stream',
     check: 'usage',
     why: /waiting for the end of the usage stream/,
-    fault: answered(7, ({ requestId }) => ({
+    fault: respondInstead(7, ({ requestId }) => ({
       messageType: 6,
       cpuPercent: 1,
       complete: false,
@@ -320,7 +320,7 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'returns usage for an ended job',
     check: 'usage-not-running',
     why: /Expected error 6\b/,
-    fault: answered(7, () => ({ messageType: 6, complete: true })),
+    fault: respondInstead(7, () => ({ messageType: 6, complete: true })),
   },
   {
     does: 'kills instead of stopping',
@@ -451,7 +451,7 @@ export const BROKEN: readonly BrokenPlugin[] = [
     check: 'session',
     result: 'not supported',
     why: /no addresses here/,
-    fault: answered(8, () => ({
+    fault: respondInstead(8, () => ({
       messageType: -1,
       errorCode: 1,
       errorMessage: 'no addresses here',
@@ -467,13 +467,13 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'uses the wrong response type for a list of nodes',
     check: 'load-balancer-nodes',
     why: /messageType/,
-    fault: answered(201, () => ({ messageType: 202 })),
+    fault: respondInstead(201, () => ({ messageType: 202 })),
   },
   {
     does: 'cannot reload its configuration',
     check: 'config-reload',
     why: /refused the configuration that it had started with: 1/,
-    fault: answered(202, () => ({ messageType: 202, errorType: 1, errorMessage: 'made up' })),
+    fault: respondInstead(202, () => ({ messageType: 202, errorType: 1, errorMessage: 'made up' })),
   },
   { does: 'reports too few latency buckets', check: 'metrics', why: /buckets/, fault: reports },
   {

@@ -1,9 +1,9 @@
 import t from 'tap'
 import { ADMIN_SCENES } from '../../browser/admin-scenes.ts'
 import { checkScenes } from '../../browser/scene-check.ts'
-import { answerWith } from '../../browser/scenes.ts'
+import { mockResponses } from '../../browser/scenes.ts'
 import { sharedBrowser } from '../../browser/shared-browser.ts'
-import { answerUsers } from '../../browser/user-scenes.ts'
+import { mockUsers } from '../../browser/user-scenes.ts'
 
 t.test('the administrator pages are accessible (WCAG 2.2 AA, checked by axe)', (t) =>
   checkScenes(t, ADMIN_SCENES),
@@ -11,7 +11,7 @@ t.test('the administrator pages are accessible (WCAG 2.2 AA, checked by axe)', (
 
 t.test('an administrator sorts and filters 300 users and their usage by keyboard', async (t) => {
   const { page, address } = await sharedBrowser(t)
-  await answerWith(page, { more: answerUsers })
+  await mockResponses(page, { more: mockUsers })
   const first = (name: string, row = 1) =>
     page.getByRole('row').nth(row).getByRole('link', { name })
   await page.goto(`${address}/admin/users`)

@@ -6,7 +6,7 @@ import t, { type Test } from 'tap'
 import { has } from '../../browser/admin-scenes.ts'
 import { json } from '../../browser/answers.ts'
 import { jobView, manyJobs, someSchedules } from '../../browser/job-scenes.ts'
-import { type Answers, answerWith, sessionView } from '../../browser/scenes.ts'
+import { type MockResponses, mockResponses, sessionView } from '../../browser/scenes.ts'
 import { sharedBrowser } from '../../browser/shared-browser.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { submit, untilJob } from '../../fixtures/jobs/jobs.ts'
@@ -27,9 +27,9 @@ const IDES = IDE_NAMES.map((name) => ({
 }))
 
 /** Opens a page. `fixed` has the bodies of further paths of the API. */
-async function open(t: Test, path: string, answers: Answers = {}, fixed: object = {}) {
+async function open(t: Test, path: string, responses: MockResponses = {}, fixed: object = {}) {
   const { page, address, screenshot } = await sharedBrowser(t)
-  await answerWith(page, answers)
+  await mockResponses(page, responses)
   for (const [below, body] of Object.entries(fixed))
     await page.route(`**/api/v1/${below}`, (route) => json(route, 200, body))
   await page.goto(address + path)

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import t from 'tap'
-import { ApiUser, type SessionAnswer } from '../../fixtures/api.ts'
+import { ApiUser, type SessionResponse } from '../../fixtures/api.ts'
 import { dataDirectory, jobProcesses, startTestAtelier } from '../../fixtures/atelier.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
 import { until } from '../../fixtures/until.ts'
@@ -87,7 +87,7 @@ t.test(
       const cookies = (await context.cookies(address)).map(({ name, value }) => `${name}=${value}`)
       const user = new ApiUser({ address, cookie: cookies.join('; ') })
       const states = async () => {
-        const { body } = await user.request<{ items: SessionAnswer[] }>('GET', '/api/v1/sessions')
+        const { body } = await user.request<{ items: SessionResponse[] }>('GET', '/api/v1/sessions')
         return Object.fromEntries(body.items.map(({ ide, state }) => [ide, state]))
       }
       await stopAfter(20)

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Page } from 'playwright-core'
 import t from 'tap'
-import { type ApiUser, type SessionAnswer, signIn } from '../../fixtures/api.ts'
+import { type ApiUser, type SessionResponse, signIn } from '../../fixtures/api.ts'
 import { dataDirectory, startTestAtelier } from '../../fixtures/atelier.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
 import { TEST_CACHE } from '../../fixtures/cache.ts'
@@ -136,7 +136,7 @@ interface Served {
 }
 
 /** Returns the first port on which a program of the session answers requests. */
-async function servedPort(user: ApiUser, { id }: SessionAnswer): Promise<Served | undefined> {
+async function servedPort(user: ApiUser, { id }: SessionResponse): Promise<Served | undefined> {
   const path = `/api/v1/sessions/${id}/ports`
   const { body } = await user.request<{ items: Served[] }>('GET', path)
   for (const { port, title } of body.items) {

@@ -3,17 +3,17 @@ import { overflowOf } from '../../fixtures/clients/axe.ts'
 import { has } from '../../browser/admin-scenes.ts'
 import { someNotices } from '../../browser/dashboard-scenes.ts'
 import { nodeSessions, someNodes } from '../../browser/node-scenes.ts'
-import { answerWith } from '../../browser/scenes.ts'
+import { mockResponses } from '../../browser/scenes.ts'
 import { sharedBrowser } from '../../browser/shared-browser.ts'
-import { answerUsers } from '../../browser/user-scenes.ts'
+import { mockUsers } from '../../browser/user-scenes.ts'
 
 t.test('no page scrolls horizontally at any width', async (t) => {
   const { context, address, screenshot } = await sharedBrowser(t)
 
   await t.test('the administrator pages', async (t) => {
     const page = await context.newPage()
-    await answerWith(page, has({ notices: someNotices() }))
-    await answerUsers(page)
+    await mockResponses(page, has({ notices: someNotices() }))
+    await mockUsers(page)
     for (const path of [
       '/admin',
       '/admin/history',
@@ -36,7 +36,7 @@ t.test('no page scrolls horizontally at any width', async (t) => {
 
   await t.test('the cluster page', async (t) => {
     const page = await context.newPage()
-    await answerWith(page, { nodes: someNodes(), nodeSessions: nodeSessions() })
+    await mockResponses(page, { nodes: someNodes(), nodeSessions: nodeSessions() })
     await page.goto(`${address}/cluster`)
     await page.getByRole('button', { name: '12 sessions of node-1' }).click()
     await page.getByRole('table', { name: 'Sessions of node-1' }).waitFor()

@@ -20,7 +20,7 @@ const valuesWith = (storageClass: string) => ({
   postgres: { size: '' },
 })
 
-interface NodesAnswer {
+interface NodesResponse {
   readonly items: readonly { readonly name: string; readonly state: string }[]
 }
 
@@ -36,7 +36,7 @@ t.test('the Helm chart in a real Kubernetes', async (t) => {
     t.equal(page.status, 200)
     t.match(await page.text(), '<title>')
     await until(async () => {
-      const { body } = await user.request<NodesAnswer>('GET', '/api/v1/nodes')
+      const { body } = await user.request<NodesResponse>('GET', '/api/v1/nodes')
       return body.items.filter(({ state }) => state === 'alive').length === 2
     })
   })

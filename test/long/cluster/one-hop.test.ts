@@ -1,5 +1,5 @@
 import t from 'tap'
-import { ApiUser, type SessionAnswer } from '../../fixtures/api.ts'
+import { ApiUser, type SessionResponse } from '../../fixtures/api.ts'
 import { startOnEach } from '../../fixtures/clients/cluster-view.ts'
 import { startBalancer } from '../../fixtures/network/balancers.ts'
 import { FaithfulSocket } from '../../fixtures/network/faithful-socket.ts'
@@ -7,7 +7,7 @@ import { sharedCluster } from '../../fixtures/shared-cluster.ts'
 import { until } from '../../fixtures/until.ts'
 
 /** Sends a request to a session with this hint, and returns the status and the hint that the response sets. */
-async function visit({ address, cookie }: ApiUser, { url }: SessionAnswer, hint = '') {
+async function visit({ address, cookie }: ApiUser, { url }: SessionResponse, hint = '') {
   const response = await fetch(`${address}${url}api/status`, {
     headers: { cookie: `${cookie}; ${hint}` },
   })
@@ -22,7 +22,7 @@ for (const name of ['nginx', 'haproxy'] as const) {
     const sessions = await startOnEach(direct, cluster)
     const places = nodes.map(({ address }) => new URL(address).host)
     const user = direct.at(await startBalancer(t, name, places))
-    const hintOf = ({ node }: SessionAnswer) => `atelier-node=${node}`
+    const hintOf = ({ node }: SessionResponse) => `atelier-node=${node}`
 
     for (const session of sessions) {
       const right = `${hintOf(session)}; Path=${session.url}; HttpOnly; SameSite=Lax`

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import t from 'tap'
-import type { SessionAnswer } from '../../fixtures/api.ts'
+import type { SessionResponse } from '../../fixtures/api.ts'
 import { startTestCluster } from '../../fixtures/cluster.ts'
 import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import { FaithfulSocket } from '../../fixtures/network/faithful-socket.ts'
@@ -36,7 +36,7 @@ t.test('no request fails during a rolling restart behind nginx under load', asyn
   })
   const user = (await cluster.signIn(first)).at(nginx.address)
   await untilAllSeeAll(user, cluster)
-  const sessions: SessionAnswer[] = []
+  const sessions: SessionResponse[] = []
   for (const _ of nodes) sessions.push(await user.start('jupyterlab'))
   t.equal(new Set(sessions.map(({ node }) => node)).size, 3, 'each node has a session')
   const kernels = await Promise.all(
@@ -104,7 +104,7 @@ t.test('no request fails during a rolling restart behind nginx under load', asyn
 /** Returns a mix of requests to sessions and to the API. Some are POST requests, which must not be retried. */
 function loadRequest(
   address: string,
-  sessions: readonly SessionAnswer[],
+  sessions: readonly SessionResponse[],
   count: number,
 ): LoadRequest {
   const session = `${address}${sessions[count % sessions.length]?.url}`

@@ -1,7 +1,7 @@
 import { copyFile, mkdtemp, rm } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import t from 'tap'
-import type { SessionAnswer } from '../../fixtures/api.ts'
+import type { SessionResponse } from '../../fixtures/api.ts'
 import { TEST_CACHE } from '../../fixtures/cache.ts'
 import { builtPackage, builtVersion } from '../../fixtures/hosts/built-package.ts'
 import { debianHost } from '../../fixtures/hosts/debian-host.ts'
@@ -45,7 +45,7 @@ const theIde = () => inside(`pgrep -f '^${NODE} .*/ide.mjs'`)
 const mainPids = () => inside('systemctl show -P MainPID atelier.service atelier-launcher.service')
 const sessions = async () => {
   const { items } = JSON.parse(await inside('atelier session list --user ada --json')) as {
-    items: readonly SessionAnswer[]
+    items: readonly SessionResponse[]
   }
   return items
 }

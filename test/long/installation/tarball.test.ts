@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { type SessionAnswer, signIn } from '../../fixtures/api.ts'
+import { type SessionResponse, signIn } from '../../fixtures/api.ts'
 import { dataDirectory, startTestAtelier } from '../../fixtures/atelier.ts'
 import { placePlainIde, told } from '../../fixtures/sessions/plain-ide.ts'
 import { placePreparedServer } from '../../fixtures/hosts/prepared-server.ts'
@@ -60,7 +60,7 @@ t.test('the tarball depends only on packages with native binaries', async (t) =>
   )
 
   await t.test('it starts sessions', async (t) => {
-    const session: SessionAnswer = await user.start('jupyterlab')
+    const session: SessionResponse = await user.start('jupyterlab')
     t.match(await told(user, session), { remembered: 0 })
   })
 

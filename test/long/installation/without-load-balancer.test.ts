@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
-import { ApiUser, type SessionAnswer } from '../../fixtures/api.ts'
+import { ApiUser, type SessionResponse } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { builtPackage } from '../../fixtures/hosts/built-package.ts'
 import { installation, INSTALLATION_PAGES, SITE } from '../../fixtures/hosts/installation.ts'
@@ -16,7 +16,7 @@ const site = await installation(t, {
   transcript: 'installation-without-load-balancer.txt',
 })
 let ada: ApiUser
-let sessions: readonly SessionAnswer[] = []
+let sessions: readonly SessionResponse[] = []
 let kernels: readonly Kernel[] = []
 
 t.test('users reach the sessions of both nodes through the first node', async (t) => {

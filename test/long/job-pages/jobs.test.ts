@@ -4,7 +4,7 @@ import { submit } from '../../fixtures/jobs/jobs.ts'
 import { until } from '../../fixtures/until.ts'
 import { makeHomeFiles } from '../../browser/home-files.ts'
 import { manyJobs } from '../../browser/job-scenes.ts'
-import { answerWith } from '../../browser/scenes.ts'
+import { mockResponses } from '../../browser/scenes.ts'
 import { goTo, sharedBrowser } from '../../browser/shared-browser.ts'
 
 t.test('a user runs scripts as jobs', async (t) => {
@@ -132,7 +132,7 @@ t.test('a user runs scripts as jobs', async (t) => {
 
   await t.test('loads a long list of jobs page by page', async (t) => {
     const long = await context.newPage()
-    await answerWith(long, { sessions: [], schedules: [], choices: {}, jobs: manyJobs(180) })
+    await mockResponses(long, { sessions: [], schedules: [], choices: {}, jobs: manyJobs(180) })
     await long.goto(`${address}/jobs?state=ended`)
     await long.getByText('50+ jobs').waitFor()
     await long.getByRole('button', { name: 'Show more' }).click()

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { execa } from 'execa'
 import t from 'tap'
 import type { FolderPage } from '../../../src/files/protocol.ts'
-import type { SessionAnswer } from '../../fixtures/api.ts'
+import type { SessionResponse } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { builtPackage } from '../../fixtures/hosts/built-package.ts'
 import { installation, INSTALLATION_PAGES, SITE } from '../../fixtures/hosts/installation.ts'
@@ -97,7 +97,10 @@ t.test('the steps of the page work on a server that has IDEs of its own', async 
 
 t.test('the session runs in a pod, and the page Files shows what it writes', async (t) => {
   const ada = await site.ada()
-  const { body } = await ada.request<{ items: readonly SessionAnswer[] }>('GET', '/api/v1/sessions')
+  const { body } = await ada.request<{ items: readonly SessionResponse[] }>(
+    'GET',
+    '/api/v1/sessions',
+  )
   const kernel = await startKernel(ada, body.items[0]?.url ?? '')
   const pod = await kernel.run(
     'import socket; open("note.txt", "w").close(); print(socket.gethostname())',

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import type { JobJson } from '../../../src/api/jobs/job-json.ts'
-import type { ApiUser, SessionAnswer } from '../../fixtures/api.ts'
+import type { ApiUser, SessionResponse } from '../../fixtures/api.ts'
 import { untilJob } from '../../fixtures/jobs/jobs.ts'
 import { placePlainIde, told } from '../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../fixtures/until.ts'
@@ -22,7 +22,7 @@ t.test(`${MANY} sessions and ${MANY} jobs start together, and a node is killed`,
     t.comment(`${what} after ${Math.round((performance.now() - began) / 1000)} s`)
 
   const [sessions, jobs] = await Promise.all([
-    createAll<SessionAnswer>(
+    createAll<SessionResponse>(
       user,
       'sessions',
       numbers.map(() => ({ ide: 'jupyterlab', cluster: 'pods' })),

@@ -5,7 +5,7 @@ import { dataDirectory } from '../../fixtures/atelier.ts'
 import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import { startTestCluster } from '../../fixtures/cluster.ts'
 import { JobScripts, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
-import { untilOwnAnswers } from '../../fixtures/releases/own-answers.ts'
+import { untilOwnResponses } from '../../fixtures/releases/own-answers.ts'
 import { LAST_RELEASE } from '../../fixtures/releases/releases.ts'
 import { until, WAIT_LIMIT_MS } from '../../fixtures/until.ts'
 
@@ -17,7 +17,7 @@ const atOld = await cluster.signIn(old)
 const added = await cluster.add('node-2')
 await added.revive()
 const user = atOld.at(added.address)
-await untilOwnAnswers(user)
+await untilOwnResponses(user)
 await untilAllSeeAll(user, { ...cluster, nodes: [old, added] })
 const drain = (name: string, body: object) =>
   user.request<NodeJson>('POST', `/api/v1/nodes/${name}/drain`, body)

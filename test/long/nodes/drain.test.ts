@@ -1,5 +1,5 @@
 import t from 'tap'
-import type { ApiUser, SessionAnswer } from '../../fixtures/api.ts'
+import type { ApiUser, SessionResponse } from '../../fixtures/api.ts'
 import { TestCli } from '../../fixtures/cli.ts'
 import type { TestCluster, TestNode } from '../../fixtures/cluster.ts'
 import { nodeStates, startOnEach, untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
@@ -123,11 +123,11 @@ async function commandLine(directory: string, user: ApiUser, node: TestNode): Pr
 }
 
 function startAt(user: ApiUser, { address }: TestNode) {
-  return user.at(address).request<SessionAnswer>('POST', '/api/v1/sessions', JUPYTERLAB)
+  return user.at(address).request<SessionResponse>('POST', '/api/v1/sessions', JUPYTERLAB)
 }
 
 /** Stops a session and waits until it has stopped. */
-async function end(user: ApiUser, { id }: Pick<SessionAnswer, 'id'>): Promise<void> {
+async function end(user: ApiUser, { id }: Pick<SessionResponse, 'id'>): Promise<void> {
   await until(async () => (await user.request('DELETE', `/api/v1/sessions/${id}`)).status === 202)
   await user.untilState(id, 'Stopped')
 }

@@ -1,5 +1,5 @@
 import t from 'tap'
-import type { ApiUser, SessionAnswer } from '../../fixtures/api.ts'
+import type { ApiUser, SessionResponse } from '../../fixtures/api.ts'
 import type { TestNode } from '../../fixtures/cluster.ts'
 import { startOnEach, untilAllSeeAll, untilSeen } from '../../fixtures/clients/cluster-view.ts'
 import { told } from '../../fixtures/sessions/plain-ide.ts'
@@ -8,7 +8,7 @@ import { steadyRequests } from '../../fixtures/clients/steady-requests.ts'
 import { threeOf } from '../../fixtures/clients/three-of.ts'
 import { until } from '../../fixtures/until.ts'
 
-interface ErrorAnswer {
+interface ErrorResponse {
   readonly error: { readonly code: string; readonly message: string }
 }
 
@@ -31,7 +31,7 @@ t.test('if a node is killed, only its own sessions wait until it is back', async
     const wanted = { ide: 'jupyterlab' }
     const { status, body } = await user
       .at(node.address)
-      .request<SessionAnswer>('POST', '/api/v1/sessions', wanted)
+      .request<SessionResponse>('POST', '/api/v1/sessions', wanted)
     placed.push(status === 201 ? body.node : `${status}`)
   }
   for (const node of [one, two]) await start(node)
@@ -63,7 +63,7 @@ t.test('if a node is killed, only its own sessions wait until it is back', async
       { state: 'Active', reachable: false, node: 'node-3' },
       `as ${node.name} reports it`,
     )
-    const refused = await there.request<ErrorAnswer>('GET', `${third.url}api/told`)
+    const refused = await there.request<ErrorResponse>('GET', `${third.url}api/told`)
     t.match(refused, { status: 503, body: { error: { code: 'NODE_UNREACHABLE' } } })
     t.match(refused.body.error.message, 'node-3')
     t.match(refused.headers.get('retry-after'), /^\d+$/)
@@ -86,7 +86,7 @@ t.test('if a node is killed, only its own sessions wait until it is back', async
   t.strictSame(await told(user, third), kept, 'the session is the same process with the same data')
 })
 
-async function problemOf(user: ApiUser, node: TestNode, session: SessionAnswer) {
+async function problemOf(user: ApiUser, node: TestNode, session: SessionResponse) {
   const { status } = await user.at(node.address).fetch(`${session.url}api/told`)
   return status === 200 ? undefined : `${session.node} through ${node.name}: ${status}`
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import type { SessionAnswer } from '../../fixtures/api.ts'
+import type { SessionResponse } from '../../fixtures/api.ts'
 import { until } from '../../fixtures/until.ts'
 import {
   dialogAtSave,
@@ -23,7 +23,7 @@ const EPOCHS = Array.from({ length: 14 }, (_, at) => `epoch ${at + 1}\n`).join('
 
 t.test('output that arrives while no tab is open', async (t) => {
   const { atelier, user, browser, home, shell, write, writeNotebook } = await startNotebookUser(t)
-  const open = async (session: SessionAnswer, path: string) => {
+  const open = async (session: SessionResponse, path: string) => {
     const notebook = new NotebookPage(await browser.context.newPage())
     await notebook.page.setViewportSize({ width: 1280, height: 1600 })
     await notebook.open(user, session, path)

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { BrowserContext, Locator, Page } from 'playwright-core'
 import type { Test } from 'tap'
 import { isThere } from '../../browser/vscode-terminal.ts'
-import type { ApiUser, SessionAnswer } from '../../fixtures/api.ts'
+import type { ApiUser, SessionResponse } from '../../fixtures/api.ts'
 import { until } from '../../fixtures/until.ts'
 import { NotebookPage } from './notebook-page.ts'
 import { notebookText } from './notebook-user.ts'
@@ -115,7 +115,7 @@ export async function keepsOutput(
   t: Test,
   context: BrowserContext,
   user: ApiUser,
-  session: SessionAnswer,
+  session: SessionResponse,
 ): Promise<void> {
   const folder = `kept-${randomUUID()}`
   const url = `${session.url}api/contents/${folder}`

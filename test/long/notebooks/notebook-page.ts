@@ -1,7 +1,7 @@
 import { basename } from 'node:path'
 import type { Locator, Page } from 'playwright-core'
 import { isThere } from '../../browser/vscode-terminal.ts'
-import type { ApiUser, SessionAnswer } from '../../fixtures/api.ts'
+import type { ApiUser, SessionResponse } from '../../fixtures/api.ts'
 import { until } from '../../fixtures/until.ts'
 
 /** A notebook in a page of JupyterLab or Jupyter Notebook. Cells count from 0. */
@@ -15,7 +15,7 @@ export class NotebookPage {
   }
 
   /** Opens the notebook at this path below the home, and waits until it has a kernel. */
-  async open(user: ApiUser, { ide, id, url }: SessionAnswer, path: string): Promise<void> {
+  async open(user: ApiUser, { ide, id, url }: SessionResponse, path: string): Promise<void> {
     const place = ide === 'jupyterlab' ? `lab/workspaces/${id}/tree` : 'notebooks'
     await this.page.goto(`${user.address}${url}${place}/${path}`, { waitUntil: 'commit' })
     // JupyterLab first shows the notebooks that were open before.

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import t, { type Test } from 'tap'
-import type { SessionAnswer } from '../../fixtures/api.ts'
+import type { SessionResponse } from '../../fixtures/api.ts'
 import { fc, runs } from '../../fixtures/properties.ts'
 import { until } from '../../fixtures/until.ts'
 import { recoveryDialog, type StoredCell, storedCells, unsavedVersions } from './kept-output.ts'
@@ -168,7 +168,7 @@ async function perform(page: Page, { operation, at }: Visit['steps'][number], nu
 }
 
 /** Waits until the kernel and the session have nothing more to do for this notebook. */
-async function untilSettled(session: SessionAnswer, path: string): Promise<void> {
+async function untilSettled(session: SessionResponse, path: string): Promise<void> {
   const api = `${session.url}api/atelier`
   await until(async () => {
     const query = `path=${path}&page=test`
@@ -182,7 +182,7 @@ async function untilSettled(session: SessionAnswer, path: string): Promise<void>
   })
 }
 
-async function play(t: Test, session: SessionAnswer, folder: string, visits: readonly Visit[]) {
+async function play(t: Test, session: SessionResponse, folder: string, visits: readonly Visit[]) {
   const path = `${folder}/${folder}.ipynb`
   const saved = JSON.stringify([{ output_type: 'stream', name: 'stdout', text: 'saved' }])
   const sources = ['work(1)\nwork(2)', 'work(3)', 'work(4)\nwork(5)']

@@ -5,7 +5,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import t from 'tap'
-import type { SessionAnswer } from '../../fixtures/api.ts'
+import type { SessionResponse } from '../../fixtures/api.ts'
 import { until } from '../../fixtures/until.ts'
 import { doctor } from '../../monitoring/doctor/doctor.ts'
 import { EXTENSION_SETTINGS } from './extension-settings.ts'
@@ -57,7 +57,7 @@ const confirm = page.getByRole('button', { name: 'Clone and open' })
 const lesson = page.getByRole('tabpanel', { name: 'week 1.ipynb' })
 
 const sessions = async () =>
-  (await user.request<{ items: SessionAnswer[] }>('GET', '/api/v1/sessions')).body.items
+  (await user.request<{ items: SessionResponse[] }>('GET', '/api/v1/sessions')).body.items
 const lab = async () => (await sessions())[0] ?? user.start('jupyterlab')
 
 await t.test('a link clones and opens a repository after sign-in and consent', async (t) => {

@@ -1,5 +1,5 @@
 import t from 'tap'
-import type { SessionAnswer } from '../../fixtures/api.ts'
+import type { SessionResponse } from '../../fixtures/api.ts'
 import { startKernel } from '../../fixtures/sessions/kernel.ts'
 import { startNotebookUser } from './notebook-user.ts'
 
@@ -18,7 +18,7 @@ async function startWith(ide: string, files: Readonly<Record<string, string>>) {
 }
 
 /** Returns the messages that the session's page shows, sorted and without the beginning and folder that they share. */
-async function ignoredIn({ ide, url }: SessionAnswer): Promise<string[]> {
+async function ignoredIn({ ide, url }: SessionResponse): Promise<string[]> {
   const page = await user.request<string>('GET', url + (ide === 'jupyterlab' ? 'lab' : 'tree'))
   const [, config = ''] = /id="jupyter-config-data".*?>(.*?)<\/script>/s.exec(page.body) ?? []
   const { ignored } = JSON.parse(JSON.parse(config).atelier) as { ignored: string[] }

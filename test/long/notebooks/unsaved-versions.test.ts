@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import t from 'tap'
-import type { SessionAnswer } from '../../fixtures/api.ts'
+import type { SessionResponse } from '../../fixtures/api.ts'
 import { until } from '../../fixtures/until.ts'
 import {
   dialogAtSave,
@@ -30,7 +30,7 @@ t.afterEach(async (t) => {
   if (!t.passing()) await browser.showFailure(t.name)
 })
 
-async function open(session: SessionAnswer, path: string): Promise<NotebookPage> {
+async function open(session: SessionResponse, path: string): Promise<NotebookPage> {
   const notebook = new NotebookPage(await browser.context.newPage())
   await notebook.open(user, session, path)
   return notebook

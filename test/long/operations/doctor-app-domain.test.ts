@@ -1,6 +1,6 @@
 import { request } from 'undici'
 import t from 'tap'
-import { judgedAnswer } from '../../../src/monitoring/doctor/sessions/app-domain.ts'
+import { judgeResponse } from '../../../src/monitoring/doctor/sessions/app-domain.ts'
 import { sharedAtelier } from '../../fixtures/shared-atelier.ts'
 
 const domain = 'apps.example.org'
@@ -16,8 +16,8 @@ t.test('the doctor recognizes whether the domain of web apps leads to Atelier', 
     return { status, body: await body.text() }
   }
   const { port } = new URL(atelier.address)
-  const finding = async (answer: Parameters<typeof judgedAnswer>[0]) =>
-    judgedAnswer(answer, { address, domain })
+  const finding = async (response: Parameters<typeof judgeResponse>[0]) =>
+    judgeResponse(response, { address, domain })
   t.match(await finding(await answerFor(`1--doctor.localhost:${port}`)), { result: 'ok' })
   t.match(await finding(await answerFor(`127.0.0.1:${port}`)), {
     result: 'failed',

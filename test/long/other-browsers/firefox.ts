@@ -19,7 +19,7 @@ const PREFERENCES = {
   'permissions.default.desktop-notification': 1,
 }
 
-interface Answer {
+interface HttpResponse {
   readonly id?: number
   readonly error?: string
   readonly message?: string
@@ -85,16 +85,16 @@ export async function startFirefox(t: Test): Promise<Driver> {
 async function connect(address: string) {
   const socket = new WebSocket(`${address}/session`)
   await once(socket, 'open')
-  const waiting = new Map<number | undefined, (answer: Answer) => void>()
+  const waiting = new Map<number | undefined, (response: HttpResponse) => void>()
   socket.on('message', (data: Buffer) => {
-    const answer: Answer = JSON.parse(data.toString())
-    waiting.get(answer.id)?.(answer)
+    const response: HttpResponse = JSON.parse(data.toString())
+    waiting.get(response.id)?.(response)
   })
   socket.on('error', () => undefined)
   socket.on('close', () => waiting.forEach((end) => end({ error: 'Firefox has ended' })))
   return async <T = void>(method: string, params: object): Promise<T> => {
     const id = waiting.size
-    const { error, message, result } = await new Promise<Answer>((resolve, reject) => {
+    const { error, message, result } = await new Promise<HttpResponse>((resolve, reject) => {
       waiting.set(id, resolve)
       setTimeout(resolve, WAIT_LIMIT_MS, {
         error: 'no response',

@@ -5,7 +5,7 @@ import { until } from '../../fixtures/until.ts'
 import { rebootingSite } from '../maintenance/rebooting-site.ts'
 import { workingUser } from '../maintenance/working-user.ts'
 import { SLOW_SAVE } from '../rstudio/slow-save.ts'
-import type { SessionAnswer } from '../../fixtures/api.ts'
+import type { SessionResponse } from '../../fixtures/api.ts'
 
 const site = await rebootingSite(t)
 const { ada, on } = site
@@ -77,7 +77,7 @@ await t.test('a job whose folder is missing on one server runs on the other', as
 })
 
 /** The session that ends the demotion of node-2, and then keeps running there. */
-let trial: SessionAnswer
+let trial: SessionResponse
 
 await t.test('a server without an IDE is demoted, until a start succeeds there', async (t) => {
   await on('node-2', 'mv /var/lib/atelier/ides/jupyter /root/')

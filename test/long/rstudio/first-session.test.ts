@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
-import { type SessionAnswer, signIn } from '../../fixtures/api.ts'
+import { type SessionResponse, signIn } from '../../fixtures/api.ts'
 import { dataDirectory, jobProcesses, startTestAtelier } from '../../fixtures/atelier.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
 import { jobFromSession } from '../../fixtures/jobs/job-from-session.ts'
@@ -20,7 +20,7 @@ t.test('a user works in the real RStudio', async (t) => {
   await dialog.getByRole('radio', { name: 'RStudio', exact: true }).press('Space')
   await dialog.getByRole('button', { name: 'Start session' }).click()
   await page.waitForURL(/\/s\/[a-z0-9]+\//)
-  const session: SessionAnswer = await user.session(page.url().split('/')[4] ?? '')
+  const session: SessionResponse = await user.session(page.url().split('/')[4] ?? '')
   const rstudio = new RStudioPage(page)
   await rstudio.untilReady()
 

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { WebSocket } from 'ws'
 import { SealedHops } from '../../../src/nodes/peers/sealed-hops.ts'
-import type { ApiUser, SessionAnswer } from '../../fixtures/api.ts'
+import type { ApiUser, SessionResponse } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { needs } from '../../fixtures/needs.ts'
 import { startBalancer } from '../../fixtures/network/balancers.ts'
@@ -35,7 +35,7 @@ t.test('in single-node mode, the first node serves all browsers', async (t) => {
     await until(async () => (await leadsTo(user.at(address), '/')) === `${first.address}/`)
   }
   for (const { name } of nodes) await untilSeen(user, [first], name, 'alive')
-  const sessions: SessionAnswer[] = []
+  const sessions: SessionResponse[] = []
   for (const _ of nodes) sessions.push(await user.start('jupyterlab'))
   t.equal(new Set(sessions.map(({ node }) => node)).size, 2, 'there is a session on each node')
   const its = sessions.find(({ node }) => node !== first.name)
@@ -157,7 +157,7 @@ async function idesWithApp(t: Test): Promise<string> {
 }
 
 /** Sends a message to the session over a WebSocket and waits for the echo. */
-async function echo(user: ApiUser, session: SessionAnswer): Promise<void> {
+async function echo(user: ApiUser, session: SessionResponse): Promise<void> {
   const socket = await echoSocket(user, session)
   await socket.echo('here')
   socket.close()

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { chmod } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
-import type { SessionAnswer } from '../../fixtures/api.ts'
+import type { SessionResponse } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { configurableAtelier } from '../../fixtures/configurable-atelier.ts'
 import { leavesNothing } from '../../fixtures/hosts/leaves-nothing.ts'
@@ -10,7 +10,7 @@ import { changeIde } from '../../fixtures/sessions/misbehaving-ide.ts'
 import { usePlainIde } from '../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../fixtures/until.ts'
 
-interface ErrorAnswer {
+interface ErrorResponse {
   readonly error: { readonly code: string; readonly message: string }
 }
 
@@ -63,7 +63,7 @@ t.test('a broken IDE gives a clear error and leaves nothing behind', async (t) =
 
   await t.test('a starting session can be killed', async (t) => {
     await changeIde(ides, 'trap "" TERM; while :; do sleep 1; done')
-    const { body } = await user.request<SessionAnswer>('POST', '/api/v1/sessions', {
+    const { body } = await user.request<SessionResponse>('POST', '/api/v1/sessions', {
       ide: 'jupyterlab',
     })
     t.equal((await user.request('DELETE', `/api/v1/sessions/${body.id}?force=true`)).status, 202)
@@ -73,7 +73,7 @@ t.test('a broken IDE gives a clear error and leaves nothing behind', async (t) =
   await t.test(
     'the error for a missing IDE contains the command that installs the IDE',
     async (t) => {
-      const { status, body } = await user.request<ErrorAnswer>('POST', '/api/v1/sessions', {
+      const { status, body } = await user.request<ErrorResponse>('POST', '/api/v1/sessions', {
         ide: 'vscode',
       })
       t.match({ status, body }, { status: 409, body: { error: { message: /ide install vscode/ } } })

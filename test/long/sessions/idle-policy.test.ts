@@ -1,12 +1,12 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
-import type { SessionAnswer } from '../../fixtures/api.ts'
+import type { SessionResponse } from '../../fixtures/api.ts'
 import { configurableAtelier } from '../../fixtures/configurable-atelier.ts'
 import { until } from '../../fixtures/until.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 
-interface ErrorAnswer {
+interface ErrorResponse {
   readonly error: { readonly code: string; readonly message: string }
 }
 
@@ -16,7 +16,7 @@ const limits = (stop: number, age = 0) =>
 
 t.test('idle sessions are stopped unless their owner keeps them', async (t) => {
   const { atelier, user, configure } = await configurableAtelier()
-  const remove = ({ id }: SessionAnswer) => user.request('DELETE', `/api/v1/sessions/${id}`)
+  const remove = ({ id }: SessionResponse) => user.request('DELETE', `/api/v1/sessions/${id}`)
   await configure(limits(2000))
 
   await t.test('a polling tab does not keep a session active', async (t) => {
@@ -54,7 +54,7 @@ t.test('idle sessions are stopped unless their owner keeps them', async (t) => {
     await configure(limits(2000))
     const [kept, other] = await Promise.all([user.start('jupyterlab'), user.start('jupyterlab')])
     const keep = (until: unknown) =>
-      user.request<SessionAnswer & ErrorAnswer>('PUT', `/api/v1/sessions/${kept.id}/keep`, {
+      user.request<SessionResponse & ErrorResponse>('PUT', `/api/v1/sessions/${kept.id}/keep`, {
         until,
       })
     const inAnHour = new Date(Date.now() + 3_600_000).toISOString()

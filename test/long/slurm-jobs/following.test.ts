@@ -34,7 +34,7 @@ const TOGETHER = {
   'a job that Slurm always loses is submitted four times': alwaysLost,
   'so is a job that Slurm never confirms': neverConfirmed,
   'a harmless error of squeue hides no end': harmlessError,
-  'nor does a squeue that takes 9 seconds': slowAnswer,
+  'nor does a squeue that takes 9 seconds': slowResponse,
   'the output of a job ends without waiting for the next regular look': earlyEnd,
   'a Launcher that cannot ask Slurm does not say that a job is missing': unsureRecall,
 }
@@ -107,7 +107,7 @@ async function harmlessError(...[t, slurm, owner]: Given): Promise<void> {
   t.match(await ended(jobs, id), { status: 'Finished', exitCode: 3 })
 }
 
-async function slowAnswer(...[t, slurm, owner]: Given): Promise<void> {
+async function slowResponse(...[t, slurm, owner]: Given): Promise<void> {
   const jobs = await jobsOn(t, slurm, { squeue: 'sleep 9; exec /usr/bin/squeue "$@"' })
   const { id } = await jobs.submit(job(owner, 'exit 3'))
   t.match(await ended(jobs, id), { status: 'Finished', exitCode: 3 })

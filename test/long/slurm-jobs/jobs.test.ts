@@ -35,10 +35,10 @@ const TIMED_OUT =
 
 /** Slurm starts jobs once a second, so tests that need neither the whole cluster nor change it wait together. */
 const TOGETHER = {
-  'a submission without an answer is found again, and runs once': lostAnswer,
+  'a submission without an answer is found again, and runs once': lostResponse,
   'a repeated submission returns the job that Slurm already has': repeated,
   'a submission that arrives too late does not run': lateRequest,
-  'a command that fails changes no job': noAnswer,
+  'a command that fails changes no job': noResponse,
   'a job that Slurm has forgotten keeps its exit code': forgotten,
   'a job that Slurm has lost before it began is submitted again, and runs once': lost,
   'a job that has ended while Slurm forgot its end has its exit code': forgottenEnd,
@@ -121,7 +121,7 @@ async function exactlyOnce(t: Test, slurm: SlurmCluster, owner: Owner): Promise<
   t.same(readFileSync(file, 'utf8').trim().split('\n').toSorted(), keys)
 }
 
-async function lostAnswer(t: Test, slurm: SlurmCluster, owner: Owner): Promise<void> {
+async function lostResponse(t: Test, slurm: SlurmCluster, owner: Owner): Promise<void> {
   const sbatch = `/usr/bin/sbatch "$@" >/dev/null; ${TIMED_OUT}`
   const jobs = await jobsOn(t, slurm, { sbatch })
   const file = join(owner.home, 'answer')
@@ -162,7 +162,7 @@ async function lateRequest(t: Test, slurm: SlurmCluster, owner: Owner): Promise<
   t.notOk(existsSync(file))
 }
 
-async function noAnswer(t: Test, slurm: SlurmCluster, owner: Owner): Promise<void> {
+async function noResponse(t: Test, slurm: SlurmCluster, owner: Owner): Promise<void> {
   const switched = join(shortDirectory(t), 'fails')
   // What squeue says of a user whom the name service does not find. It lists no job, and its exit code is 0.
   const fails = 'echo "squeue: error: Invalid user: 1000" >&2; exit 0'

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import type { SessionAnswer } from '../../fixtures/api.ts'
+import type { SessionResponse } from '../../fixtures/api.ts'
 import { submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { startKernel } from '../../fixtures/sessions/kernel.ts'
 import { until, WAIT_LIMIT_MS } from '../../fixtures/until.ts'
@@ -22,7 +22,7 @@ t.test('sessions and jobs run in the images of a site, with real Apptainer', asy
     cluster: 'Slurm',
     options: { image, ...more },
   })
-  const stop = async ({ id }: SessionAnswer) => {
+  const stop = async ({ id }: SessionResponse) => {
     await user.request('DELETE', `/api/v1/sessions/${id}`)
     return user.untilState(id, 'Stopped')
   }

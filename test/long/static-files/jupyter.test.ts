@@ -1,5 +1,5 @@
 import t from 'tap'
-import type { SessionAnswer } from '../../fixtures/api.ts'
+import type { SessionResponse } from '../../fixtures/api.ts'
 import { makeAccount } from '../../fixtures/identity/accounts.ts'
 import { signInByPassword } from '../../fixtures/identity/sign-in.ts'
 import { until } from '../../fixtures/until.ts'
@@ -23,7 +23,7 @@ t.afterEach(async (t) => {
   if (!t.passing()) await browser.showFailure(t.name)
 })
 
-async function openLab({ url }: SessionAnswer): Promise<void> {
+async function openLab({ url }: SessionResponse): Promise<void> {
   await page.goto(line.address + url)
   await page.locator('.jp-Launcher, .jp-NotebookPanel').first().waitFor()
 }

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
 import { isThere, openTerminal } from '../../browser/vscode-terminal.ts'
-import type { SessionAnswer } from '../../fixtures/api.ts'
+import type { SessionResponse } from '../../fixtures/api.ts'
 import { until } from '../../fixtures/until.ts'
 import { startNotebookUser } from '../notebooks/notebook-user.ts'
 import { meteredLine } from './metered-line.ts'
@@ -17,7 +17,7 @@ t.afterEach(async (t) => {
 })
 
 /** Opens a session, and waits for Atelier's extension, which runs in a worker. */
-async function open({ url }: SessionAnswer): Promise<void> {
+async function open({ url }: SessionResponse): Promise<void> {
   await page.goto(line.address + url)
   await page.locator('.explorer-folders-view').waitFor()
   await page.locator('.statusbar').getByText('Atelier').waitFor()

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
-import type { SessionAnswer } from '../../fixtures/api.ts'
+import type { SessionResponse } from '../../fixtures/api.ts'
 import { TEST_CACHE } from '../../fixtures/cache.ts'
 import { builtVersion } from '../../fixtures/hosts/built-package.ts'
 import { debianHost } from '../../fixtures/hosts/debian-host.ts'
@@ -58,7 +58,7 @@ const untilReady = () =>
 const signIn = (password = 'secret') => signInByPassword(address, { name: 'ada', password })
 const mainPids = async () =>
   (await inside('systemctl show -P MainPID atelier.service atelier-launcher.service')).split(/\s+/)
-let session: SessionAnswer
+let session: SessionResponse
 
 await inside(LIKE_RED_HAT)
 

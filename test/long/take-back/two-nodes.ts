@@ -1,5 +1,5 @@
 import type { Test } from 'tap'
-import type { ApiUser, SessionAnswer } from '../../fixtures/api.ts'
+import type { ApiUser, SessionResponse } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import { startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
@@ -25,13 +25,13 @@ export async function usedSession(user: ApiUser, { name: node }: TestNode, more:
 }
 
 /** Stops a session and waits until it has ended. */
-export async function stop(user: ApiUser, { id }: Pick<SessionAnswer, 'id'>): Promise<void> {
+export async function stop(user: ApiUser, { id }: Pick<SessionResponse, 'id'>): Promise<void> {
   await user.request('DELETE', `/api/v1/sessions/${id}`)
   await user.untilState(id, 'Stopped')
 }
 
 /** Starts a stopped session again, and returns the state of its new IDE after one change. */
-export async function restart(user: ApiUser, session: Pick<SessionAnswer, 'id' | 'url'>) {
+export async function restart(user: ApiUser, session: Pick<SessionResponse, 'id' | 'url'>) {
   await user.request('POST', `/api/v1/sessions/${session.id}/restart`)
   await user.untilState(session.id, 'Active')
   return told(user, session, 'remember')

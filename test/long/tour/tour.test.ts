@@ -1,7 +1,7 @@
 // What every commit must pass: the packages as they are built, on servers with systemd, behind nginx, with a real IDE and browser.
 import t, { type Test } from 'tap'
 import type { NodeJson } from '../../../src/api/nodes/node-json.ts'
-import type { ApiUser, SessionAnswer } from '../../fixtures/api.ts'
+import type { ApiUser, SessionResponse } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
 import { keepLoading } from '../../fixtures/clients/page-assets.ts'
@@ -170,7 +170,7 @@ async function nodes(): Promise<readonly NodeJson[]> {
 function openSockets(
   t: Test,
   user: ApiUser,
-  sessions: readonly SessionAnswer[],
+  sessions: readonly SessionResponse[],
 ): readonly FaithfulSocket[] {
   return Array.from({ length: SOCKETS }, (_, at) => {
     const path = `${sessions[at % sessions.length]?.url}api/events/subscribe`

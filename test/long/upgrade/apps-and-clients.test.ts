@@ -3,7 +3,7 @@ import { dataDirectory } from '../../fixtures/atelier.ts'
 import { createToken, signedInLaptop } from '../../fixtures/clients/laptop.ts'
 import { BUILT_PROGRAM, startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
 import { JobScripts } from '../../fixtures/jobs/jobs.ts'
-import { untilOwnAnswers } from '../../fixtures/releases/own-answers.ts'
+import { untilOwnResponses } from '../../fixtures/releases/own-answers.ts'
 import { releasesSince } from '../../fixtures/releases/releases.ts'
 import { echoOf, placeEchoApp } from '../../fixtures/sessions/apps.ts'
 import { until } from '../../fixtures/until.ts'
@@ -22,7 +22,7 @@ for (const { version, program } of releasesSince('0.2.0')) {
     await user.start('ssh', 'Active', { name: 'earlier' })
     const laptop = await signedInLaptop(t, user)
     await node.change(BUILT_PROGRAM)
-    await untilOwnAnswers(user)
+    await untilOwnResponses(user)
 
     await t.test('its client reaches sessions of both versions by SSH', async (t) => {
       await user.start('ssh', 'Active', { name: 'later' })

@@ -4,7 +4,7 @@ import t from 'tap'
 import { auditEntries } from '../../fixtures/audit.ts'
 import { BUILT_PROGRAM, startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
 import { newToken } from '../../fixtures/identity/user-access.ts'
-import { untilOwnAnswers } from '../../fixtures/releases/own-answers.ts'
+import { untilOwnResponses } from '../../fixtures/releases/own-answers.ts'
 import { LAST_RELEASE } from '../../fixtures/releases/releases.ts'
 
 const released = LAST_RELEASE.program
@@ -15,7 +15,7 @@ t.test('this version and the last release keep one audit log, which both verify'
   const user = await cluster.signIn(old)
   await newToken(user.at(old.address), ['read'])
   await next.change(BUILT_PROGRAM)
-  await untilOwnAnswers(user.at(next.address))
+  await untilOwnResponses(user.at(next.address))
   for (const node of [old, next]) await newToken(user.at(node.address), ['read'])
 
   const entries = await auditEntries(user.at(old.address), { action: 'token.created' }, 3)

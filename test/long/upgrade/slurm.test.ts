@@ -3,7 +3,7 @@ import { dataDirectory } from '../../fixtures/atelier.ts'
 import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import { BUILT_PROGRAM, startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
 import { JobScripts, jobNow, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
-import { untilOwnAnswers } from '../../fixtures/releases/own-answers.ts'
+import { untilOwnResponses } from '../../fixtures/releases/own-answers.ts'
 import { releasesSince } from '../../fixtures/releases/releases.ts'
 import { openKernel, startKernel } from '../../fixtures/sessions/kernel.ts'
 import { until } from '../../fixtures/until.ts'
@@ -46,7 +46,7 @@ async function upgradeUnderWork(t: Test, program: string): Promise<void> {
   const two = await cluster.add('node-2')
   await two.revive()
   const there = user.at(two.address)
-  await untilOwnAnswers(there)
+  await untilOwnResponses(there)
   await untilAllSeeAll(there, { ...cluster, nodes: [one, two] })
   const finishes = async ({ id, script }: typeof early) => {
     await scripts.release(script)

@@ -8,7 +8,7 @@ import { Api } from '../../../src/api/api.ts'
 import {
   type ApiForwarder,
   atHolder,
-  errorAnswers,
+  errorMiddleware,
   genuineHops,
 } from '../../../src/api/middleware.ts'
 import { OpenStreams } from '../../../src/api/event-stream.ts'
@@ -29,7 +29,7 @@ const LOOK = {
   summary: 'Who holds it',
   params: { id: z.string() },
   query: { x: z.string().optional() },
-  answers: { 200: { description: 'It.', body: z.object({ node: z.string(), x: z.string() }) } },
+  responses: { 200: { description: 'It.', body: z.object({ node: z.string(), x: z.string() }) } },
   atHolder: true,
 } as const
 const WATCH = {
@@ -115,7 +115,7 @@ class ApiNodes extends TestNodes {
     })
     const app = new Koa()
     app.silent = true
-    app.use(errorAnswers(silent))
+    app.use(errorMiddleware(silent))
     app.use(genuineHops({ isFromPeer: (request) => hops.open(request) !== undefined }))
     for (const middleware of api.middleware()) app.use(middleware)
     const answer = app.callback()

@@ -8,7 +8,7 @@ import Koa from 'koa'
 import t, { type Test } from 'tap'
 import type { Member } from '../../../cluster/index.ts'
 import type { Visitor } from '../../../src/auth/sign-ins.ts'
-import { atFallbackNode, errorAnswers } from '../../../src/api/middleware.ts'
+import { atFallbackNode, errorMiddleware } from '../../../src/api/middleware.ts'
 import { healthRoutes } from '../../../src/api/health.ts'
 import { AtelierError } from '../../../src/errors.ts'
 import { FallbackNode } from '../../../src/nodes/peers/peer-client.ts'
@@ -218,7 +218,7 @@ async function twoNodes(t: Test) {
       control: (apiForwarder, hops) => {
         const app = new Koa()
         app.silent = true
-        app.use(errorAnswers(silent))
+        app.use(errorMiddleware(silent))
         app.use(
           atFallbackNode({
             fallbackNode: name === 'a' ? fallbackNode : none,

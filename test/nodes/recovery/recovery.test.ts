@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { FenceServers } from '../../../src/nodes/recovery/fence-servers.ts'
-import { serverAnswers } from '../../../src/nodes/recovery/server-answers.ts'
+import { isServerReachable } from '../../../src/nodes/recovery/server-answers.ts'
 import { resumedSentence } from '../../../src/sessions/maintenance-stops.ts'
 import { afterServerFailure } from '../../../src/sessions/server-failures.ts'
 import { memberOf } from '../../cluster/cluster-of.ts'
@@ -129,7 +129,7 @@ t.test('a server that still answers is declared dead only by force', async (t) =
     membership: new SingleMembership(memberOf('a')),
     jobs: { all: () => [] },
     externalClusters: { isShared: () => false },
-    serverAnswers: async () => true,
+    isServerReachable: async () => true,
   })
   const sessions = [await start({ node: 'b' }), await start({ node: 'c' })]
   for (const name of ['b', 'c']) await lose(name)
@@ -167,7 +167,7 @@ async function fencing(t: Test, script = '') {
       get: (name: string) => (facts.gossips.includes(name) ? memberOf(name) : undefined),
     },
     lease: { heldFor: () => facts.heldFor, duration: 40_000 },
-    serverAnswers: async () => facts.answers,
+    isServerReachable: async () => facts.answers,
     audit: { record: () => undefined },
     log: silent,
   }
@@ -213,7 +213,7 @@ t.test('a server answers whether its port is open or closed', async (t) => {
   const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1')
   await once(server, 'listening')
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
-  t.ok(await serverAnswers(url))
+  t.ok(await isServerReachable(url))
   await once(server.close(), 'close')
-  t.ok(await serverAnswers(url))
+  t.ok(await isServerReachable(url))
 })

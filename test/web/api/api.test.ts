@@ -3,10 +3,10 @@ import t from 'tap'
 import { Api, ApiError } from '../../../src/web/api/api.ts'
 import { ServerClock } from '../../../src/web/api/server-clock.ts'
 
-function answering(answer: () => Response): { api: Api; signedOut: () => number } {
+function answering(response: () => Response): { api: Api; signedOut: () => number } {
   let count = 0
   const api = new Api({
-    fetch: async () => answer(),
+    fetch: async () => response(),
     clock: new ServerClock({ localNow: () => 0 }),
     isPersonHere: () => false,
     onNotSignedIn: () => {

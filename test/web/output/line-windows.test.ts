@@ -8,11 +8,11 @@ import {
   type LineChunk,
 } from '../../../src/web/output/line-chunk.ts'
 import { LineWindows } from '../../../src/web/output/line-windows.ts'
-import { grownSize, type LinesAnswer } from '../../../src/web/output/output-line.ts'
+import { grownSize, type LinesResponse } from '../../../src/web/output/output-line.ts'
 import { until } from '../../fixtures/until.ts'
 
 // The response of a server whose output has `total` lines of ten bytes each.
-function answerOf(from: number, count: number, total: number, complete = false): LinesAnswer {
+function answerOf(from: number, count: number, total: number, complete = false): LinesResponse {
   const lines = Array.from({ length: Math.max(0, Math.min(count, total - from)) }, (_, n) => ({
     text: `line ${from + n}`,
     type: 'stdout' as const,

@@ -9,16 +9,16 @@ import {
   isSearched,
   newSearch,
   nextPart,
-  withAnswer,
+  withResponse,
   withMoreOutput,
   type Search,
-  type SearchAnswer,
+  type SearchResponse,
   type SearchPart,
 } from '../../../src/web/output/search-state.ts'
 
 // A fake server that finds the lines in `matching` and searches `atOnce` lines per request.
 function answerOf(matching: readonly number[], lines: number, atOnce = 1000) {
-  return ({ from, until }: SearchPart): SearchAnswer => {
+  return ({ from, until }: SearchPart): SearchResponse => {
     const end = until ?? Math.min(from + atOnce, lines)
     const found = matching.filter((line) => line >= from && line < end)
     return {
@@ -30,13 +30,13 @@ function answerOf(matching: readonly number[], lines: number, atOnce = 1000) {
 
 function searched(
   search: Search,
-  answer: (part: SearchPart) => SearchAnswer,
+  response: (part: SearchPart) => SearchResponse,
   lines: number,
 ): Search {
   for (let n = 0; n < 10_000; n += 1) {
     const part = nextPart(search)
     if (part === null) return search
-    search = withAnswer(search, part, answer(part), lines)
+    search = withResponse(search, part, response(part), lines)
   }
   throw new Error('the search does not end')
 }
@@ -64,7 +64,7 @@ t.test('jumps to the next match before the search is complete', async (t) => {
   t.strictSame(part, { from: 500, until: null })
   assert.ok(part !== null)
   const answer = { matches: [{ line: 700, text: '' }], next: 1500 }
-  const search = withAnswer(first, part, answer, 9000)
+  const search = withResponse(first, part, answer, 9000)
   t.equal(currentLine(search), 700)
   t.equal(searchWords(search, true), 'Line 701, 1 line so far, searching…')
 })
@@ -74,7 +74,7 @@ t.test('searches backwards when the user goes to the previous match', async (t) 
   let search = newSearch('x', false, 1000)
   const part = nextPart(search)
   assert.ok(part !== null)
-  search = gone(withAnswer(search, part, answer(part), 5000), 'previous')
+  search = gone(withResponse(search, part, answer(part), 5000), 'previous')
   t.equal(nextPart(search)?.until, 1000, 'the next request searches the lines before')
   t.equal(currentLine(searched(search, answer, 5000)), 990)
 })

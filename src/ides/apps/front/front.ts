@@ -8,7 +8,7 @@ import { PRIVATE_PORT_VARIABLE } from '../../../launcher/service/job.ts'
 import { desktopBackend } from '../../desktop/desktop-backend.ts'
 import { AppAddress, freePort } from './app-address.ts'
 import { Hints } from './hints.ts'
-import { answersWithoutSecret } from './open-port.ts'
+import { respondsWithoutSecret } from './open-port.ts'
 import { EXPOSED, type FrontSettings, READY_PATH, SECRET_VARIABLE } from './protocol.ts'
 import { webBackend } from './web-backend.ts'
 
@@ -54,7 +54,7 @@ export async function runFront(context: FrontContext): Promise<number> {
     return wasReady
   }
   const tryPort = async () => {
-    if (privatePort || settings.hasOwnNetwork || !(await answersWithoutSecret(place, settings)))
+    if (privatePort || settings.hasOwnNetwork || !(await respondsWithoutSecret(place, settings)))
       return ''
     hints.exposed()
     return EXPOSED

@@ -7,7 +7,7 @@ const ANSWER_MS = 30_000
 const MOST_REDIRECTS = 5
 
 /** Asks for the page of an app at its port without the secret, as another account could. Returns whether the app answers. */
-export async function answersWithoutSecret(
+export async function respondsWithoutSecret(
   place: AppPlace,
   { prefix, secretHeader }: Pick<FrontSettings, 'prefix' | 'secretHeader'>,
 ): Promise<boolean> {

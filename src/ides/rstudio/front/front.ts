@@ -4,7 +4,7 @@ import { createServer, type RequestListener } from 'node:http'
 import type { Backend, BackendDeps } from './backend.ts'
 import { respondWithRetry, sendJson } from './forward.ts'
 import { ownSession } from './own-session.ts'
-import { answerTrust, pageScript, SCRIPT_PATH, TRUST_PATH } from './page.ts'
+import { respondToTrustRequest, pageScript, SCRIPT_PATH, TRUST_PATH } from './page.ts'
 import {
   type Crash,
   type Environment,
@@ -74,7 +74,7 @@ export async function runFront(context: FrontContext): Promise<number> {
   const script = pageScript(settings)
   const respond: RequestListener = (request, response) => {
     if (request.url === STATUS_PATH) return sendJson(response, status())
-    if (request.url === TRUST_PATH) return void answerTrust(request, response, directory)
+    if (request.url === TRUST_PATH) return void respondToTrustRequest(request, response, directory)
     if (request.url === SCRIPT_PATH) {
       const headers = { 'content-type': 'text/javascript', 'cache-control': 'no-store' }
       return void response.writeHead(200, headers).end(script)

@@ -26,7 +26,7 @@ export function pageScript({ sessionId, home }: Pick<FrontSettings, 'sessionId' 
 export const TRUST_PATH = '/.atelier/trust'
 
 /** Responds to page-trust.js. `directory` is the private folder of the session. */
-export async function answerTrust(
+export async function respondToTrustRequest(
   request: IncomingMessage,
   response: ServerResponse,
   directory: string,

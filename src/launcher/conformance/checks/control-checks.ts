@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { PLUGIN_ERROR } from '../../service/plugin-error.ts'
 import { REQUEST } from '../../service/protocol.ts'
-import { controlAnswer } from '../answers.ts'
+import { controlResponse } from '../answers.ts'
 import type { Check } from '../check.ts'
 import { LONG } from '../jobs.ts'
-import { answerOf, errorIn, expectError } from '../message.ts'
+import { parseResponse, errorIn, expectError } from '../message.ts'
 import { outputStream } from '../streams.ts'
 import { expect, NotSupported } from '../verdict.ts'
 
@@ -79,7 +79,7 @@ export const controlChecks: readonly Check[] = [
         throw new NotSupported('Jobs do not stay Pending long enough for this check.')
       }
       const what = 'the response to cancel'
-      const { operationComplete, statusMessage = '' } = answerOf(answer, controlAnswer, what)
+      const { operationComplete, statusMessage = '' } = parseResponse(answer, controlResponse, what)
       expect(operationComplete, `The operation cancel did not complete: “${statusMessage}”`)
       const { status } = await jobs.final(id)
       expect(status === 'Canceled', `After cancel, the job is ${status}.`)

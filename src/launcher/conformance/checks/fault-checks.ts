@@ -2,10 +2,10 @@ import { setImmediate } from 'node:timers/promises'
 import { PLUGIN_ERROR } from '../../service/plugin-error.ts'
 import { encodeFrame, MAX_MESSAGE_BYTES } from '../../service/frames.ts'
 import { REQUEST } from '../../service/protocol.ts'
-import { clusterInfoAnswer, jobsAnswer } from '../answers.ts'
+import { clusterInfoResponse, jobsResponse } from '../answers.ts'
 import type { Check, CheckDeps } from '../check.ts'
 import type { Conversation } from '../conversation.ts'
-import { answerOf, errorIn, expectError } from '../message.ts'
+import { parseResponse, errorIn, expectError } from '../message.ts'
 import { expectOrder } from '../order.ts'
 import { expect, NotSupported } from '../verdict.ts'
 
@@ -22,7 +22,7 @@ export const faultChecks: readonly Check[] = [
       const plugin = await bench.bootstrapped(bench.newPlace())
       const requestId = plugin.send({ messageType: UNKNOWN_TYPE })
       const what = 'a response to a message of an unknown type'
-      const answer = await plugin.until(() => plugin.answers(requestId)[0] ?? plugin.ending, what)
+      const answer = await plugin.until(() => plugin.responses(requestId)[0] ?? plugin.ending, what)
       if (typeof answer === 'string') {
         // Plugins with Posit's Go SDK do this.
         throw new NotSupported(`The plugin exits, and the Launcher must restart it: ${answer}`)
@@ -42,7 +42,7 @@ export const faultChecks: readonly Check[] = [
       const more = { tags, fieldOfTomorrow: { of: ['things'] } }
       const { id } = await jobs.submit('exit 0', more)
       const answer = await jobs.request(REQUEST.get, '*', more)
-      const { jobs: reported } = answerOf(answer, jobsAnswer, 'a list of jobs')
+      const { jobs: reported } = parseResponse(answer, jobsResponse, 'a list of jobs')
       expect(
         reported.some((job) => job.id === id),
         'The list does not contain the job.',
@@ -63,15 +63,15 @@ export const faultChecks: readonly Check[] = [
         await setImmediate()
       }
       const first = await plugin.until(
-        () => plugin.answers(slow.requestId)[0],
+        () => plugin.responses(slow.requestId)[0],
         'a response to a message sent in single bytes',
       )
-      answerOf(first, clusterInfoAnswer, 'the cluster info')
+      parseResponse(first, clusterInfoResponse, 'the cluster info')
       const three = [question, question, question].map((each) => plugin.prepare(each))
       plugin.sendBytes(Buffer.concat(three.map(({ frame }) => frame)))
       for (const { requestId } of three) {
         await plugin.until(
-          () => plugin.answers(requestId)[0],
+          () => plugin.responses(requestId)[0],
           'a response to each of three messages sent together',
         )
       }
@@ -142,11 +142,11 @@ export const faultChecks: readonly Check[] = [
       )
       const all = [...submissions, ...others]
       await plugin.until(
-        () => all.every((id) => plugin.answers(id).length > 0) || undefined,
+        () => all.every((id) => plugin.responses(id).length > 0) || undefined,
         `a response to each of ${all.length} requests`,
       )
       const accepted = submissions.flatMap((id) =>
-        plugin.answers(id).map((one) => jobs.accepted(one)),
+        plugin.responses(id).map((one) => jobs.accepted(one)),
       )
       const ids = new Set(accepted.map(({ id }) => id))
       expect(ids.size === submissions.length, 'Ten submissions did not create ten different jobs.')
@@ -167,7 +167,7 @@ export const faultChecks: readonly Check[] = [
 async function expectAlive(plugin: Conversation): Promise<void> {
   const user = { username: '*', requestUsername: '*' }
   const question = { messageType: REQUEST.get, ...user, jobId: '*', encodedJobId: '*' }
-  answerOf(await plugin.request(question, 'a later request'), jobsAnswer, 'a list of jobs')
+  parseResponse(await plugin.request(question, 'a later request'), jobsResponse, 'a list of jobs')
 }
 
 /** Throws CheckFailure unless the plugin exits or responds to a later request after it gets these bytes. */
@@ -179,7 +179,7 @@ async function expectEndOrLife({ bench }: CheckDeps, bytes: Buffer, what: string
   const requestId = plugin.send(question)
   const said = plugin.said.length
   await plugin.until(() => {
-    const hasAnswered = plugin.answers(requestId).length > 0 || plugin.said.length > said
+    const hasAnswered = plugin.responses(requestId).length > 0 || plugin.said.length > said
     return hasAnswered || plugin.ending !== undefined || undefined
   }, `an exit or a response after ${what}`)
   await plugin.kill()

@@ -1,8 +1,8 @@
 import { PLUGIN_ERROR } from '../../service/plugin-error.ts'
 import { REQUEST } from '../../service/protocol.ts'
-import { jobsAnswer, someFieldsAnswer } from '../answers.ts'
+import { jobsResponse, someFieldsResponse } from '../answers.ts'
 import type { Check, CheckDeps } from '../check.ts'
-import { answerOf, expectError } from '../message.ts'
+import { parseResponse, expectError } from '../message.ts'
 import { expect } from '../verdict.ts'
 
 const HOUR = 3_600_000
@@ -15,9 +15,9 @@ export const listChecks: readonly Check[] = [
     async run({ jobs }) {
       const { id } = await jobs.submit('exit 0', { name: 'by id' })
       await jobs.submit('exit 0')
-      const { jobs: reported } = answerOf(
+      const { jobs: reported } = parseResponse(
         await jobs.request(REQUEST.get, id),
-        jobsAnswer,
+        jobsResponse,
         'one job',
       )
       expect(
@@ -118,7 +118,11 @@ export const listChecks: readonly Check[] = [
         await jobs.request(REQUEST.get, id, filter),
       ]
       for (const answer of answers) {
-        const { jobs: reported } = answerOf(answer, someFieldsAnswer, 'jobs with selected fields')
+        const { jobs: reported } = parseResponse(
+          answer,
+          someFieldsResponse,
+          'jobs with selected fields',
+        )
         const keys = reported.map((job) => Object.keys(job).sort().join(' ')).join(', ')
         expect(
           reported[0]?.id === id && keys === 'id name user',
@@ -131,9 +135,9 @@ export const listChecks: readonly Check[] = [
 ]
 
 async function list(jobs: CheckDeps['jobs'], filter: object): Promise<string[]> {
-  const answer = answerOf(
+  const answer = parseResponse(
     await jobs.request(REQUEST.get, '*', filter),
-    jobsAnswer,
+    jobsResponse,
     'a list of jobs',
   )
   return answer.jobs.map(({ id }) => id)

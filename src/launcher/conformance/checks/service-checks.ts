@@ -2,13 +2,13 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { PLUGIN_ERROR } from '../../service/plugin-error.ts'
 import { RELOAD_ERROR, REQUEST, RESPONSE } from '../../service/protocol.ts'
-import { metricsMessage, networkAnswer } from '../answers.ts'
+import { metricsMessage, networkResponse } from '../answers.ts'
 import type { Check } from '../check.ts'
-import { answerOf, expectError, type Message } from '../message.ts'
+import { parseResponse, expectError, type Message } from '../message.ts'
 import { expect, NotSupported } from '../verdict.ts'
 
-const nodesAnswer = z.looseObject({ messageType: z.literal(RESPONSE.loadBalancerNodes) })
-const reloadAnswer = z.looseObject({
+const nodesResponse = z.looseObject({ messageType: z.literal(RESPONSE.loadBalancerNodes) })
+const reloadResponse = z.looseObject({
   messageType: z.literal(RESPONSE.configReload),
   errorType: z.int(),
   errorMessage: z.string().default(''),
@@ -24,7 +24,11 @@ export const serviceChecks: readonly Check[] = [
     says: 'Response 7 has `host` and `ipAddresses`.',
     async run({ jobs }) {
       const { id } = await jobs.running()
-      answerOf(await jobs.request(REQUEST.network, id), networkAnswer, 'the addresses of a job')
+      parseResponse(
+        await jobs.request(REQUEST.network, id),
+        networkResponse,
+        'the addresses of a job',
+      )
     },
   },
   {
@@ -48,7 +52,7 @@ export const serviceChecks: readonly Check[] = [
       for (const some of [nodes, []]) {
         const question = { messageType: REQUEST.loadBalancerNodes, ...user, nodes: some }
         const answer = await plugin.request(question, 'the nodes of a load-balanced Launcher')
-        answerOf(answer, nodesAnswer, 'a response to the nodes')
+        parseResponse(answer, nodesResponse, 'a response to the nodes')
       }
     },
   },
@@ -60,7 +64,7 @@ export const serviceChecks: readonly Check[] = [
       const user = { username: '*', requestUsername: '*' }
       const question = { messageType: REQUEST.configReload, ...user }
       const answer = await plugin.request(question, 'a configuration reload')
-      const reload = answerOf(answer, reloadAnswer, 'a response to a configuration reload')
+      const reload = parseResponse(answer, reloadResponse, 'a response to a configuration reload')
       const { errorType, errorMessage } = reload
       if (errorType > RELOAD_ERROR.save)
         throw new NotSupported(`The plugin returned errorType ${errorType}.`)
@@ -83,7 +87,7 @@ export const serviceChecks: readonly Check[] = [
       if (all.length === 0) {
         throw new NotSupported(`No metrics arrived within ${INTERVALS} intervals.`)
       }
-      const reported = all.map((each: Message) => answerOf(each, metricsMessage, 'metrics'))
+      const reported = all.map((each: Message) => parseResponse(each, metricsMessage, 'metrics'))
       const uptimes = reported.map(({ uptimeSeconds }) => uptimeSeconds)
       const grows = uptimes.every((uptime, index) => uptime >= (uptimes[index - 1] ?? 0))
       expect(grows, `The uptime does not increase: ${uptimes.join(', ')}.`)

@@ -3,10 +3,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { findAgent } from '../../agent/agent-client.ts'
 import { AGENT_TAG, isFinalStatus } from '../../service/job.ts'
 import { REQUEST } from '../../service/protocol.ts'
-import { jobsAnswer, networkAnswer } from '../answers.ts'
+import { jobsResponse, networkResponse } from '../answers.ts'
 import type { Check, CheckDeps } from '../check.ts'
 import { LONG } from '../jobs.ts'
-import { answerOf } from '../message.ts'
+import { parseResponse } from '../message.ts'
 import { wholeOutput } from '../streams.ts'
 import { CheckFailure, expect, NotSupported } from '../verdict.ts'
 
@@ -54,7 +54,9 @@ async function runSession(deps: CheckDeps): Promise<void> {
     tags: [bench.mark, tag, AGENT_TAG],
   })
   const answer = await jobs.request(REQUEST.get, '*', { tags: [tag] })
-  const listed = answerOf(answer, jobsAnswer, 'a list of jobs').jobs.find((job) => job.id === id)
+  const listed = parseResponse(answer, jobsResponse, 'a list of jobs').jobs.find(
+    (job) => job.id === id,
+  )
   expect(
     listed?.tags?.includes(tag) === true,
     'The plugin does not list jobs with their tags, by which Atelier finds its sessions.',
@@ -74,7 +76,7 @@ async function untilAgentAnswers(deps: CheckDeps, id: string, key: Buffer): Prom
     if (status === 'Running') {
       if (hosts.length === 0) deadline = performance.now() + bench.timeout
       const answer = await jobs.request(REQUEST.network, id)
-      const { host, ipAddresses } = answerOf(answer, networkAnswer, 'the addresses of a job')
+      const { host, ipAddresses } = parseResponse(answer, networkResponse, 'the addresses of a job')
       hosts = ipAddresses.length > 0 ? ipAddresses : [host]
       if (typeof (await findAgent(hosts, key, FIND_MS)) === 'object') return
     }

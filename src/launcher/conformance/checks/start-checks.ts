@@ -2,9 +2,9 @@ import { z } from 'zod'
 import { PLUGIN_ERROR } from '../../service/plugin-error.ts'
 import { encodeFrame } from '../../service/frames.ts'
 import { API_VERSION, REQUEST, RESPONSE } from '../../service/protocol.ts'
-import { clusterInfoAnswer } from '../answers.ts'
+import { clusterInfoResponse } from '../answers.ts'
 import type { Check } from '../check.ts'
-import { answerOf, expectError } from '../message.ts'
+import { parseResponse, expectError } from '../message.ts'
 import { expect } from '../verdict.ts'
 
 const version = z.looseObject({
@@ -21,7 +21,7 @@ export const startChecks: readonly Check[] = [
       const plugin = bench.started(bench.newPlace())
       const question = { messageType: REQUEST.bootstrap, version: API_VERSION }
       const answer = await plugin.request(question, 'the bootstrap request')
-      const { major } = answerOf(answer, version, 'a bootstrap response').version
+      const { major } = parseResponse(answer, version, 'a bootstrap response').version
       expect(
         major === API_VERSION.major,
         `The plugin uses version ${major} instead of ${API_VERSION.major}.`,
@@ -72,7 +72,7 @@ export const startChecks: readonly Check[] = [
       const user = { username: bench.user, requestUsername: bench.user }
       const question = { messageType: REQUEST.clusterInfo, ...user }
       const answer = await plugin.request(question, 'a request for the cluster info')
-      const info = answerOf(answer, clusterInfoAnswer, 'the cluster info')
+      const info = parseResponse(answer, clusterInfoResponse, 'the cluster info')
       const { queues = [], defaultQueue = '', images = [], defaultImage = '' } = info
       expect(
         defaultQueue === '' || queues.includes(defaultQueue),

@@ -10,7 +10,7 @@ import { RESPONSE } from '../../service/protocol.ts'
 import { type JobRecord, maySee } from './job-record.ts'
 
 /** A response without its ids. */
-export interface Answer {
+export interface PluginResponse {
   readonly messageType: number
   readonly [field: string]: unknown
 }
@@ -21,7 +21,7 @@ interface Sequence {
   readonly seqId: number
 }
 
-export class Answers {
+export class ResponseWriter {
   readonly #output: Writable
   #nextId = 0
   #drained: Promise<unknown> | undefined
@@ -36,18 +36,18 @@ export class Answers {
    * Responds to one request. Resolves when there is room for more output. Throws a ProtocolError if the response is too
    * large.
    */
-  async send(requestId: number, answer: Answer): Promise<void> {
-    await this.#write({ ...answer, requestId, responseId: this.#nextId++ })
+  async send(requestId: number, response: PluginResponse): Promise<void> {
+    await this.#write({ ...response, requestId, responseId: this.#nextId++ })
   }
 
   /** Responds to a heartbeat, or sends a message without a request. Both ids are 0 and not counted. */
-  async sendUnrequested(message: Answer): Promise<void> {
+  async sendUnrequested(message: PluginResponse): Promise<void> {
     await this.#write({ ...message, requestId: 0, responseId: 0 })
   }
 
   /** Sends the same response to several streams. */
-  async sendToAll(sequences: readonly Sequence[], answer: Answer): Promise<void> {
-    if (sequences.length > 0) await this.send(0, { ...answer, sequences })
+  async sendToAll(sequences: readonly Sequence[], response: PluginResponse): Promise<void> {
+    if (sequences.length > 0) await this.send(0, { ...response, sequences })
   }
 
   async fail(requestId: number, error: unknown): Promise<void> {
@@ -131,11 +131,11 @@ export class Subscribers {
 
 /** Streams the status of jobs: first the current one, then each change. */
 export class StatusStream {
-  readonly #answers: Answers
+  readonly #responses: ResponseWriter
   readonly #subscribers = new Subscribers()
 
-  constructor({ answers }: { answers: Answers }) {
-    this.#answers = answers
+  constructor({ responses }: { responses: ResponseWriter }) {
+    this.#responses = responses
   }
 
   /** Opens the stream of a request about these jobs. */
@@ -145,7 +145,7 @@ export class StatusStream {
     // All at the same time, because a job may change while the output waits for the Launcher.
     await Promise.all(
       jobs.map((job) =>
-        this.#answers.sendToAll(this.#subscribers.sequence(requestId), statusAnswer(job)),
+        this.#responses.sendToAll(this.#subscribers.sequence(requestId), statusResponse(job)),
       ),
     )
   }
@@ -156,11 +156,11 @@ export class StatusStream {
 
   /** Sends the new status of a job to all open streams. */
   async send(job: JobRecord): Promise<void> {
-    await this.#answers.sendToAll(this.#subscribers.sequences(job), statusAnswer(job))
+    await this.#responses.sendToAll(this.#subscribers.sequences(job), statusResponse(job))
   }
 }
 
-function statusAnswer({ id, name, status, statusMessage }: JobRecord): Answer {
+function statusResponse({ id, name, status, statusMessage }: JobRecord): PluginResponse {
   return { messageType: RESPONSE.status, id, name, status, statusMessage }
 }
 
@@ -185,11 +185,11 @@ const ROOM_FOR_DETAILS = MAX_MESSAGE_BYTES / 2
  * Returns the response with the state of jobs, with only these fields if there are any. If the details of many jobs are
  * too large for one message, they are omitted, so that the state always arrives.
  */
-export function jobsAnswer(
+export function jobsResponse(
   records: readonly JobRecord[],
   cluster: string,
   fields: readonly string[],
-): Answer {
+): PluginResponse {
   const isTooMuch = records.length > 1 && !detailsFit(records, fields)
   const shown = isTooMuch ? records.map((record) => ({ ...record, details: {} })) : records
   const host = hostname()

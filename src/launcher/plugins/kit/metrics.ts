@@ -1,7 +1,7 @@
 import { memoryUsage } from 'node:process'
 import type { Log } from '../../../log.ts'
 import { LATENCY_BUCKETS, RESPONSE } from '../../service/protocol.ts'
-import type { Answers } from './answers.ts'
+import type { ResponseWriter } from './answers.ts'
 
 /** Durations, counted in the buckets of the protocol. */
 interface LatencySample {
@@ -41,7 +41,7 @@ export class Metrics {
   #timer: NodeJS.Timeout | undefined
 
   /** `interval` is the time between two reports in ms; 0 means never. */
-  constructor(deps: { answers: Answers; interval: number; log: Log }) {
+  constructor(deps: { responses: ResponseWriter; interval: number; log: Log }) {
     this.#deps = deps
   }
 
@@ -66,7 +66,7 @@ export class Metrics {
 
   async #report(): Promise<void> {
     try {
-      await this.#deps.answers.sendUnrequested({
+      await this.#deps.responses.sendUnrequested({
         messageType: RESPONSE.metrics,
         uptimeSeconds: Math.floor((performance.now() - this.#begin) / 1000),
         memoryUsageBytes: memoryUsage.rss(),

@@ -1,6 +1,6 @@
 import type { RequestOf } from '../../service/plugin-requests.ts'
 import { RESPONSE } from '../../service/protocol.ts'
-import type { Answers } from './answers.ts'
+import type { ResponseWriter } from './answers.ts'
 
 export type OutputType = 'stdout' | 'stderr'
 
@@ -14,16 +14,16 @@ const UNACKNOWLEDGED_MOST = 32
 
 /** Sends the output that a request asks for, which may take as long as the job runs. Throws PluginError. */
 export interface OutputSource {
-  send(request: RequestOf<6>, answer: OutputAnswer): Promise<void>
+  send(request: RequestOf<6>, response: OutputResponse): Promise<void>
 }
 
 export class OutputStreams {
-  readonly #answers: Answers
+  readonly #responses: ResponseWriter
   readonly #source: OutputSource
-  readonly #open = new Map<number, OutputAnswer>()
+  readonly #open = new Map<number, OutputResponse>()
 
-  constructor(answers: Answers, source: OutputSource) {
-    this.#answers = answers
+  constructor(responses: ResponseWriter, source: OutputSource) {
+    this.#responses = responses
     this.#source = source
   }
 
@@ -33,7 +33,7 @@ export class OutputStreams {
     if (request.cancel) return this.#open.get(requestId)?.close()
     if (acknowledged) return this.#open.get(requestId)?.acknowledge(acknowledged)
     const isPaced = acknowledged !== undefined
-    const answer = new OutputAnswer({ answers: this.#answers, requestId, isPaced })
+    const answer = new OutputResponse({ responses: this.#responses, requestId, isPaced })
     this.#open.set(requestId, answer)
     await this.#source.send(request, answer).finally(() => this.#open.delete(requestId))
   }
@@ -47,8 +47,8 @@ export function outputTypes({ outputType }: RequestOf<6>): OutputType[] {
   return outputType === 0 ? ['stdout'] : outputType === 1 ? ['stderr'] : ['stdout', 'stderr']
 }
 
-export class OutputAnswer {
-  readonly #answers: Answers
+export class OutputResponse {
+  readonly #responses: ResponseWriter
   readonly #requestId: number
   readonly #isPaced: boolean
   readonly #closing = new AbortController()
@@ -58,8 +58,8 @@ export class OutputAnswer {
   readonly #waiting: (() => void)[] = []
 
   /** With `isPaced`, it waits for a slow Launcher. */
-  constructor(deps: { answers: Answers; requestId: number; isPaced: boolean }) {
-    this.#answers = deps.answers
+  constructor(deps: { responses: ResponseWriter; requestId: number; isPaced: boolean }) {
+    this.#responses = deps.responses
     this.#requestId = deps.requestId
     this.#isPaced = deps.isPaced
   }
@@ -105,6 +105,6 @@ export class OutputAnswer {
       seqId: this.#seqId++,
       ...(this.#isPaced && { acknowledge: true }),
     }
-    await this.#answers.send(this.#requestId, { ...fields, output, outputType, complete })
+    await this.#responses.send(this.#requestId, { ...fields, output, outputType, complete })
   }
 }

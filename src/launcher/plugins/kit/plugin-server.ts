@@ -17,7 +17,7 @@ import {
   type SubmittedJob,
 } from '../../service/plugin-requests.ts'
 import { API_VERSION, RELOAD_ERROR, REQUEST, RESPONSE } from '../../service/protocol.ts'
-import { type Answer, Answers, jobsAnswer, StatusStream } from './answers.ts'
+import { type PluginResponse, ResponseWriter, jobsResponse, StatusStream } from './answers.ts'
 import { type JobRecord, userOf, type JobRequest } from './job-record.ts'
 import { Metrics } from './metrics.ts'
 import { type OutputSource, OutputStreams } from './output-answer.ts'
@@ -74,23 +74,23 @@ interface PluginJobs {
   find(request: JobRequest): JobRecord
   readonly output: OutputSource
   readonly usage: UsageMeter
-  network(request: RequestOf<8>): Answer | Promise<Answer>
-  clusterInfo(request: RequestOf<9>): Answer | Promise<Answer>
+  network(request: RequestOf<8>): PluginResponse | Promise<PluginResponse>
+  clusterInfo(request: RequestOf<9>): PluginResponse | Promise<PluginResponse>
   /** Reads the configuration file again. Throws a PluginConfigError, which changes nothing. */
   reload(): void
 }
 
 /** Responds to the requests of a Launcher until they end. Throws a ProtocolError for an invalid request. */
 export async function servePlugin(options: ServerOptions, jobs: PluginJobs): Promise<void> {
-  const answers = new Answers({ output: options.stdout })
+  const answers = new ResponseWriter({ output: options.stdout })
   const interval = (options.metricsIntervalSeconds ?? 0) * 1000
-  const metrics = new Metrics({ answers, interval, log: options.log })
-  await new PluginServer({ ...options, jobs, answers, metrics }).run()
+  const metrics = new Metrics({ responses: answers, interval, log: options.log })
+  await new PluginServer({ ...options, jobs, responses: answers, metrics }).run()
 }
 
 interface PluginServerDeps extends ServerOptions {
   readonly jobs: PluginJobs
-  readonly answers: Answers
+  readonly responses: ResponseWriter
   readonly metrics: Metrics
 }
 
@@ -104,8 +104,8 @@ class PluginServer {
   constructor(deps: PluginServerDeps) {
     this.#deps = deps
     this.#statuses = new StatusStream(deps)
-    this.#outputs = new OutputStreams(deps.answers, deps.jobs.output)
-    this.#usages = new UsageStreams(deps.answers, deps.jobs.usage)
+    this.#outputs = new OutputStreams(deps.responses, deps.jobs.output)
+    this.#usages = new UsageStreams(deps.responses, deps.jobs.usage)
   }
 
   async run(): Promise<void> {
@@ -140,17 +140,17 @@ class PluginServer {
     const requestId = requestIdOf(message)
     if (requestId === undefined) throw new ProtocolError('a message is not a valid request')
     const failure = invalidRequest(parsed.error.message)
-    this.#track(this.#deps.answers.fail(requestId, failure))
+    this.#track(this.#deps.responses.fail(requestId, failure))
   }
 
   /** Runs `work` in parallel to other requests. If it fails, `requestId` gets an error response. */
   #track(work: Promise<void>, requestId?: number): void {
-    const { answers, log } = this.#deps
+    const { responses, log } = this.#deps
     const done = work
       .catch((error: unknown) => {
         if (requestId === undefined) throw error
         if (!(error instanceof PluginError)) log.error({ err: error }, 'A request failed')
-        return answers.fail(requestId, error)
+        return responses.fail(requestId, error)
       })
       .catch((error: unknown) => log.debug({ err: error }, 'Cannot send a response'))
       .finally(() => this.#running.delete(done))
@@ -158,12 +158,12 @@ class PluginServer {
   }
 
   async #handle(request: Request): Promise<void> {
-    const { answers, jobs, metrics, pluginName } = this.#deps
-    const answer = (fields: Answer) => answers.send(request.requestId, fields)
+    const { responses, jobs, metrics, pluginName } = this.#deps
+    const answer = (fields: PluginResponse) => responses.send(request.requestId, fields)
     if (jobs.recall && 'jobId' in request && request.jobId !== '*') await jobs.recall(request)
     switch (request.messageType) {
       case REQUEST.heartbeat:
-        return answers.sendUnrequested({ messageType: RESPONSE.heartbeat })
+        return responses.sendUnrequested({ messageType: RESPONSE.heartbeat })
       case REQUEST.bootstrap:
         checkVersion(request.version.major)
         await jobs.start()
@@ -172,14 +172,14 @@ class PluginServer {
       case REQUEST.submit: {
         const submitted = { ...request.job, user: userOf(request) }
         const job = await metrics.measure(() => jobs.submit(submitted))
-        return answer(jobsAnswer([job], pluginName, []))
+        return answer(jobsResponse([job], pluginName, []))
       }
       case REQUEST.get: {
         const found = jobs.requested(request)
         const wanted = found.filter(
           (job) => request.jobId !== '*' || matchesJobFilter(job, request),
         )
-        return answer(jobsAnswer(wanted, pluginName, request.fields))
+        return answer(jobsResponse(wanted, pluginName, request.fields))
       }
       case REQUEST.status:
         if (request.cancel) return this.#statuses.close(request)

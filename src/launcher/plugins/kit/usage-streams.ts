@@ -1,6 +1,6 @@
 import type { RequestOf } from '../../service/plugin-requests.ts'
 import { RESPONSE } from '../../service/protocol.ts'
-import { type Answers, Subscribers } from './answers.ts'
+import { type ResponseWriter, Subscribers } from './answers.ts'
 import { type JobRecord, requireRunning } from './job-record.ts'
 
 type Job = Pick<JobRecord, 'id' | 'user'>
@@ -17,12 +17,12 @@ export interface UsageMeter {
 }
 
 export class UsageStreams {
-  readonly #answers: Answers
+  readonly #responses: ResponseWriter
   readonly #meter: UsageMeter
   readonly #subscribers = new Subscribers()
 
-  constructor(answers: Answers, meter: UsageMeter) {
-    this.#answers = answers
+  constructor(responses: ResponseWriter, meter: UsageMeter) {
+    this.#responses = responses
     this.#meter = meter
   }
 
@@ -55,7 +55,7 @@ export class UsageStreams {
 
   #send(job: Job, fields: object): Promise<void> {
     const answer = { messageType: RESPONSE.usage, ...fields }
-    return this.#answers.sendToAll(this.#subscribers.sequences(job), answer)
+    return this.#responses.sendToAll(this.#subscribers.sequences(job), answer)
   }
 
   #release(id: string): void {

@@ -25,8 +25,8 @@ export class ApiRefusal extends Error {
 }
 
 /** Kubernetes did not answer, so it may or may not have done what we asked. */
-export class NoAnswer extends Error {
-  override readonly name = 'NoAnswer'
+export class NoResponse extends Error {
+  override readonly name = 'NoResponse'
 }
 
 /** How long the API may take to answer, in ms. It is shorter than the Launcher's time limit for a request. */
@@ -51,7 +51,7 @@ export class KubernetesApi {
   readonly #server: string
   #connection: { readonly mark: string; readonly dispatcher: Dispatcher } | undefined
 
-  readonly #answerWithin: number
+  readonly #timeoutMs: number
 
   /** `answerWithin` is in ms. Throws a PluginConfigError if the configuration names no cluster. */
   constructor({
@@ -68,7 +68,7 @@ export class KubernetesApi {
       throw invalidConfig('The kubeconfig file has no current context with a cluster.')
     }
     this.#config = config
-    this.#answerWithin = answerWithin
+    this.#timeoutMs = answerWithin
     this.#server = cluster.server.replace(/\/+$/, '')
     const context = config.getContextObject(config.getCurrentContext())
     this.namespace = namespace ?? (context?.namespace || 'default')
@@ -91,7 +91,7 @@ export class KubernetesApi {
       } catch (error) {
         // Objects that are created at the same time compete for the counters of a quota.
         if (!(error instanceof ApiRefusal && error.reason === 'Conflict')) throw error
-        if (attempt === CREATE_ATTEMPTS) throw noAnswer(error)
+        if (attempt === CREATE_ATTEMPTS) throw noResponse(error)
       }
     }
   }
@@ -113,7 +113,7 @@ export class KubernetesApi {
   }
 
   /**
-   * Yields the bytes of an endless answer. Throws NoAnswer if the connection breaks, or if nothing arrives for `silence`
+   * Yields the bytes of an endless answer. Throws NoResponse if the connection breaks, or if nothing arrives for `silence`
    * ms (0 means any time).
    */
   async *stream(
@@ -125,7 +125,7 @@ export class KubernetesApi {
       for await (const bytes of answer.body) yield bytes as Buffer
     } catch (error) {
       if (signal?.aborted) return
-      throw noAnswer(error)
+      throw noResponse(error)
     }
   }
 
@@ -148,7 +148,7 @@ export class KubernetesApi {
           socket.onclose = () => resolve(false)
         }, reject)
     })
-    const limit = delay(this.#answerWithin, false, { ref: false })
+    const limit = delay(this.#timeoutMs, false, { ref: false })
     return Promise.race([outcome, limit]).catch(() => false)
   }
 
@@ -157,11 +157,11 @@ export class KubernetesApi {
   }
 
   async #request(method: Dispatcher.HttpMethod, path: string, more: ApiRequest): Promise<unknown> {
-    const { body } = await this.#send(method, path, more, this.#answerWithin)
+    const { body } = await this.#send(method, path, more, this.#timeoutMs)
     try {
       return await body.json()
     } catch (error) {
-      throw noAnswer(error)
+      throw noResponse(error)
     }
   }
 
@@ -178,12 +178,12 @@ export class KubernetesApi {
         'GET',
         '/readyz',
         { signal: more.signal },
-        this.#answerWithin,
+        this.#timeoutMs,
       )
       await body.dump()
     } catch (error) {
-      if (error instanceof NoAnswer || isForbidden(error)) {
-        throw new NoAnswer('The API server is not ready.', { cause: error })
+      if (error instanceof NoResponse || isForbidden(error)) {
+        throw new NoResponse('The API server is not ready.', { cause: error })
       }
     }
     return send()
@@ -204,7 +204,7 @@ export class KubernetesApi {
       method,
       dispatcher,
       signal,
-      headersTimeout: this.#answerWithin,
+      headersTimeout: this.#timeoutMs,
       bodyTimeout: silence,
       headers: {
         ...headers,
@@ -213,7 +213,7 @@ export class KubernetesApi {
       },
       ...(body && { body: JSON.stringify(body) }),
     }).catch((error: unknown) => {
-      throw noAnswer(error)
+      throw noResponse(error)
     })
     const { statusCode } = answer
     if (statusCode < 300) return answer
@@ -221,7 +221,7 @@ export class KubernetesApi {
     const status = statusIn(said)
     const message = status.message || `HTTP status ${statusCode}`
     // Behind these, the request may have been carried out, or may succeed later.
-    if (statusCode >= 500 || statusCode === 429) throw new NoAnswer(message)
+    if (statusCode >= 500 || statusCode === 429) throw new NoResponse(message)
     throw new ApiRefusal(statusCode, message, status.reason)
   }
 
@@ -231,7 +231,7 @@ export class KubernetesApi {
     try {
       await this.#config.applyToHTTPSOptions(options)
     } catch (error) {
-      throw noAnswer(error)
+      throw noResponse(error)
     }
     const { ca, cert, key, servername, rejectUnauthorized, auth } = options
     const tls = { ca, cert, key, servername, rejectUnauthorized }
@@ -243,7 +243,7 @@ export class KubernetesApi {
       const proxy = this.#config.getCurrentCluster()?.proxyUrl
       const dispatcher = proxy
         ? new ProxyAgent({ uri: proxy, requestTls: connect })
-        : new Agent({ connect: { ...connect, timeout: this.#answerWithin } })
+        : new Agent({ connect: { ...connect, timeout: this.#timeoutMs } })
       this.#connection = { mark, dispatcher }
     }
     const basic = auth && { authorization: `Basic ${Buffer.from(auth).toString('base64')}` }
@@ -262,8 +262,8 @@ function statusIn(said: string): { readonly message: string; readonly reason: st
   return data ?? { message: said.slice(0, 500).trim(), reason: '' }
 }
 
-function noAnswer(cause: unknown): NoAnswer {
-  return new NoAnswer(errorMessage(cause), { cause })
+function noResponse(cause: unknown): NoResponse {
+  return new NoResponse(errorMessage(cause), { cause })
 }
 
 /** The address of the API in the environment of each pod. */

@@ -1,6 +1,6 @@
 import type { ClusterOffers } from '../../cluster-offers.ts'
 import { RESPONSE } from '../../service/protocol.ts'
-import type { Answer } from '../kit/answers.ts'
+import type { PluginResponse } from '../kit/answers.ts'
 import { ANY_IMAGE, GPU_LIMIT, namedImages } from './choices.ts'
 import { offeredGpus } from './gpus.ts'
 import type { KubernetesConfig, PodSettings } from './plugin-config.ts'
@@ -12,11 +12,11 @@ const ALL_NODES = 'default'
  * Returns the features of the cluster for a user with these settings. The nodes are no source for them: a role in one
  * namespace cannot list nodes, and a pool that an autoscaler has emptied has none.
  */
-export function clusterAnswer(
+export function clusterResponse(
   settings: PodSettings,
   config: Pick<KubernetesConfig, 'queues' | 'gpu_types' | 'images'>,
   ofUser: Pick<ClusterOffers, 'warning' | 'storage'> = {},
-): Answer {
+): PluginResponse {
   const images = namedImages(settings)
   const names = Object.keys(config.queues)
   const queues = (names.length === 0 ? [ALL_NODES] : names).map((name, place) => ({

@@ -3,9 +3,9 @@ import { fromWholeCharacter } from '../../service/frames.ts'
 import { isFinalStatus } from '../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { RequestOf } from '../../service/plugin-requests.ts'
-import type { OutputAnswer, OutputSource } from '../kit/output-answer.ts'
+import type { OutputResponse, OutputSource } from '../kit/output-answer.ts'
 import { OutputDecoder } from '../kit/output-decoder.ts'
-import { ApiRefusal, type KubernetesApi, NoAnswer } from './api.ts'
+import { ApiRefusal, type KubernetesApi, NoResponse } from './api.ts'
 import { startedPod } from './job-state.ts'
 import type { KnownJob } from './job-table.ts'
 import type { KubernetesJobs } from './jobs.ts'
@@ -31,19 +31,19 @@ export class JobOutput implements OutputSource {
     this.#deps = deps
   }
 
-  async send(request: RequestOf<6>, answer: OutputAnswer): Promise<void> {
+  async send(request: RequestOf<6>, response: OutputResponse): Promise<void> {
     const { jobs } = this.#deps
     const job = jobs.find(request)
     if (request.tailBytes !== undefined) {
-      await answer.send('mixed', await this.#tail(job, request.tailBytes))
-      return answer.complete()
+      await response.send('mixed', await this.#tail(job, request.tailBytes))
+      return response.complete()
     }
-    for await (const text of this.#follow(job.record.id, answer.signal)) {
-      if (answer.signal.aborted) return
-      await answer.send('mixed', text)
+    for await (const text of this.#follow(job.record.id, response.signal)) {
+      if (response.signal.aborted) return
+      await response.send('mixed', text)
     }
-    if (answer.signal.aborted) return
-    await answer.complete()
+    if (response.signal.aborted) return
+    await response.complete()
     jobs.noteDelivery(job.record.id)
   }
 
@@ -71,7 +71,7 @@ export class JobOutput implements OutputSource {
       } catch (error) {
         // The pod is gone, and its log with it.
         if (error instanceof ApiRefusal && isLast) break
-        if (!(error instanceof NoAnswer || error instanceof ApiRefusal)) throw error
+        if (!(error instanceof NoResponse || error instanceof ApiRefusal)) throw error
         await delay(RETRY_AFTER, undefined, { signal }).catch(() => {})
       }
     }

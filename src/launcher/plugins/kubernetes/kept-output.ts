@@ -35,7 +35,7 @@ export function logSourceOf(pods: ReadonlyMap<string, SeenPod>): LogSource | und
   return { pod: seen.pod.metadata.name, container }
 }
 
-/** Reads the log of an ended container, and returns its end. Throws NoAnswer, or an ApiRefusal without the right to read it. */
+/** Reads the log of an ended container, and returns its end. Throws NoResponse, or an ApiRefusal without the right to read it. */
 export async function readEnd(api: KubernetesApi, source?: LogSource): Promise<KeptOutput> {
   let total = 0
   let bytes = Buffer.alloc(0)

@@ -3,7 +3,7 @@ import { RESPONSE } from '../../service/protocol.ts'
 import { JobAccounts } from '../kit/job-accounts.ts'
 import { type ClusterPluginOptions, servePlugin } from '../kit/plugin-server.ts'
 import { KubernetesApi, readKubeConfig } from './api.ts'
-import { clusterAnswer } from './cluster-features.ts'
+import { clusterResponse } from './cluster-features.ts'
 import { KubernetesJobs } from './jobs.ts'
 import { JobOutput } from './job-output.ts'
 import { readKubernetesConfig, settingsFor } from './plugin-config.ts'
@@ -65,7 +65,7 @@ export async function runKubernetesPlugin(
         const names = groups.map(({ name }) => name)
         const settings = settingsFor(config, username, names)
         const account = await accounts.find(username).catch(() => undefined)
-        return clusterAnswer(settings, config, {
+        return clusterResponse(settings, config, {
           warning: account && homeWarning(settings, account),
           storage: storageOf(settings, username, account?.home),
         })

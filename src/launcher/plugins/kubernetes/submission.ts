@@ -6,7 +6,7 @@ import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import { Semaphore } from '../../service/semaphore.ts'
 import type { JobAccounts } from '../kit/job-accounts.ts'
 import { newRecord } from '../kit/job-record.ts'
-import { ApiRefusal, type KubernetesApi, NoAnswer } from './api.ts'
+import { ApiRefusal, type KubernetesApi, NoResponse } from './api.ts'
 import { readChoices } from './choices.ts'
 import { provideHomeVolume } from './home-volume.ts'
 import { withHelperSize } from './helper-size.ts'
@@ -206,7 +206,7 @@ export function isReleased({ spec, metadata: { annotations } }: ApiJob): boolean
 
 /** Converts an error of the API into one that the Launcher understands. */
 export function asPluginError(error: unknown): unknown {
-  if (!(error instanceof NoAnswer)) return error
+  if (!(error instanceof NoResponse)) return error
   const options = { cause: error }
   return new PluginError(PLUGIN_ERROR.timeout, 'Kubernetes does not answer.', options)
 }

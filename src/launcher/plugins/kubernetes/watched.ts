@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { z } from 'zod'
 import type { Log } from '../../../log.ts'
-import { ApiRefusal, type KubernetesApi, NoAnswer } from './api.ts'
+import { ApiRefusal, type KubernetesApi, NoResponse } from './api.ts'
 import { apiStatus, pageOf, watchLine } from './objects.ts'
 
 /** The shortest time between two watches, in ms, even if Kubernetes ends them at once. */
@@ -146,7 +146,7 @@ export class Watched<S extends ObjectSchema> {
     if (error instanceof ApiRefusal && error.status === GONE) return
     this.#failures++
     // A single break heals with the next list.
-    if (this.#failures !== 2 && error instanceof NoAnswer) return
+    if (this.#failures !== 2 && error instanceof NoResponse) return
     const { log, path } = this.#deps
     log.warn({ err: error, path }, 'Cannot follow the objects in Kubernetes')
   }

@@ -8,7 +8,7 @@ import { type OutputFile, readAt } from './job-files.ts'
 import type { LocalJob } from './job.ts'
 import type { LocalJobs } from './jobs.ts'
 import {
-  type OutputAnswer,
+  type OutputResponse,
   type OutputSource,
   type OutputType,
   outputTypes,
@@ -37,16 +37,16 @@ export function jobOutput(jobs: LocalJobs): OutputSource {
 async function follow(
   job: LocalJob,
   types: readonly OutputType[],
-  answer: OutputAnswer,
+  response: OutputResponse,
 ): Promise<void> {
-  const { signal } = answer
+  const { signal } = response
   const followers = new Map<OutputType, OutputFollower>()
   try {
     for (const type of types) followers.set(type, await OutputFollower.open(job[type]))
     const send = async (type: OutputType, end: number) => {
       for await (const text of followers.get(type)?.read(end) ?? []) {
         if (signal.aborted) return
-        await answer.send(type, text)
+        await response.send(type, text)
       }
     }
     const order = types.length > 1 ? job.readOrder() : undefined
@@ -61,7 +61,7 @@ async function follow(
       }
       for (const type of types) await send(type, sizes[type])
       if (ended && !signal.aborted) {
-        for (const [type, follower] of followers) await answer.send(type, follower.rest())
+        for (const [type, follower] of followers) await response.send(type, follower.rest())
       }
       if (!ended) await delay(CHECK_EVERY, undefined, { signal }).catch(() => {})
     }
@@ -70,11 +70,11 @@ async function follow(
   }
 }
 
-async function sendTail(job: LocalJob, bytes: number, answer: OutputAnswer): Promise<void> {
+async function sendTail(job: LocalJob, bytes: number, response: OutputResponse): Promise<void> {
   const sizes = { stdout: await job.stdout.keptBytes(), stderr: await job.stderr.keptBytes() }
   const share = shareTail(sizes, bytes)
-  await answer.send('stdout', await readTail(job.stdout, share.stdout))
-  await answer.send('stderr', await readTail(job.stderr, share.stderr))
+  await response.send('stdout', await readTail(job.stdout, share.stdout))
+  await response.send('stderr', await readTail(job.stderr, share.stderr))
 }
 
 /** Replaces trimmed output in a stream. */

@@ -3,7 +3,7 @@ import { geteuid } from 'node:process'
 import { GPU_LIMIT } from '../../service/job.ts'
 import type { RequestOf } from '../../service/plugin-requests.ts'
 import { RESPONSE } from '../../service/protocol.ts'
-import { type Answer } from '../kit/answers.ts'
+import { type PluginResponse } from '../kit/answers.ts'
 import { readPluginConfig, servePlugin, type ServerOptions } from '../kit/plugin-server.ts'
 import { ownCgroupPlaces, ownTrackingPlace, unenforcedLimits } from './cgroup-places.ts'
 import { GpuAssignments } from './gpus/assignments.ts'
@@ -134,15 +134,15 @@ function localJobs(
   })
 }
 
-function network(jobs: LocalJobs, request: RequestOf<8>): Answer {
+function network(jobs: LocalJobs, request: RequestOf<8>): PluginResponse {
   const job = jobs.find(request)
   const { id, details } = requireRunning(job.record)
-  const answer = networkAnswer(jobs.socket(id), details)
+  const answer = networkResponse(jobs.socket(id), details)
   return request.ports ? { ...answer, ports: servedPorts(job) } : answer
 }
 
 /** Returns the response with a job's addresses: `socket`, and the ports from its submission. */
-export function networkAnswer(socket: string, { exposedPorts = [] }: JobDetails): Answer {
+export function networkResponse(socket: string, { exposedPorts = [] }: JobDetails): PluginResponse {
   const addresses = Object.values(networkInterfaces()).flatMap((each) => each ?? [])
   // There is no container, so the job itself listens on a published port.
   const ports = exposedPorts.map(
@@ -157,7 +157,7 @@ export function networkAnswer(socket: string, { exposedPorts = [] }: JobDetails)
 }
 
 /** The features of this Launcher cluster. It runs commands and has no options. */
-const CLUSTER_INFO: Answer = {
+const CLUSTER_INFO: PluginResponse = {
   messageType: RESPONSE.clusterInfo,
   supportsContainers: false,
   supportsInitContainers: false,

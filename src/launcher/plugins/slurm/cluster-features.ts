@@ -1,7 +1,7 @@
 import type { Account } from '../../../system/accounts/accounts.ts'
 import type { ClusterOffers } from '../../cluster-offers.ts'
 import { RESPONSE } from '../../service/protocol.ts'
-import type { Answer } from '../kit/answers.ts'
+import type { PluginResponse } from '../kit/answers.ts'
 import type { JobAccounts } from '../kit/job-accounts.ts'
 import { type Choices, GPU_COUNT, SETTINGS } from './choices.ts'
 import type { SlurmCommands } from './commands.ts'
@@ -49,7 +49,7 @@ export class ClusterFeatures {
   }
 
   /** Returns the response with the features of the cluster for a user, or for all with `*`. */
-  async answer(user: string): Promise<Answer> {
+  async respond(user: string): Promise<PluginResponse> {
     const { accounts, site } = this.#deps
     const account = user === '*' ? undefined : await accounts.find(user)
     const offers = await this.#offers(account)

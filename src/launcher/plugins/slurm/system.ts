@@ -51,7 +51,7 @@ const INCOMPLETE = /Invalid user|slurm_load_jobs error/
 
 interface SlurmDeps {
   readonly commands: SlurmCommands
-  readonly features: Pick<ClusterFeatures, 'check' | 'answer'>
+  readonly features: Pick<ClusterFeatures, 'check' | 'respond'>
   readonly addresses: Pick<NodeAddresses, 'find'>
   readonly site: Site
 }
@@ -127,7 +127,7 @@ export class Slurm implements BatchSystem<SubmittedJob> {
   }
 
   describe(user: string): Promise<ClusterDescription> {
-    return this.#deps.features.answer(user)
+    return this.#deps.features.respond(user)
   }
 
   addresses(host: string): Promise<readonly string[]> {

@@ -15,7 +15,7 @@ const LIMIT_MS = 30_000
 const RENEWALS_MS = 6000
 
 /** The answer of another node; undefined if it did not answer. */
-export interface PeerAnswer<T> {
+export interface PeerResponse<T> {
   readonly peer: NodeRow
   readonly answer: T | undefined
 }
@@ -96,7 +96,7 @@ export class DoctorPeers {
   async requestAll<T>(
     path: string,
     parse: (answer: unknown) => T,
-  ): Promise<readonly PeerAnswer<T>[]> {
+  ): Promise<readonly PeerResponse<T>[]> {
     return Promise.all(
       this.reached().map(async (peer) => ({
         peer,

@@ -4,7 +4,7 @@ import { failed, ok, type Check, type Finding } from '../check.ts'
 import { accountLookedAt } from '../users/checked-account.ts'
 import { requireLocalHomes } from '../users/local-homes.ts'
 import { runScript } from '../users/run-script.ts'
-import { listed, type PeerAnswer } from './asked-peers.ts'
+import { listed, type PeerResponse } from './asked-peers.ts'
 
 const homeBody = z.object({ seen: z.string() })
 
@@ -38,11 +38,11 @@ export const sharedHome: Check = {
 /** Evaluates the answers of the other nodes. `renamed` are the files they renamed, as this server sees them. */
 function judgedViews(
   home: string,
-  reported: readonly PeerAnswer<string>[],
+  reported: readonly PeerResponse<string>[],
   renamed: readonly string[],
   covered: string,
 ): Finding {
-  const those = (isMeant: (each: PeerAnswer<string>) => boolean) =>
+  const those = (isMeant: (each: PeerResponse<string>) => boolean) =>
     reported.filter(isMeant).map(({ peer }) => peer.name)
   const apart = those(({ answer }) => answer === 'apart')
   const unlocked = those(({ answer }) => answer === 'no-locks')

@@ -1,7 +1,7 @@
 import { systemCode } from '../../../errors.ts'
 import { appAddress } from '../../../sessions/web-apps/app-address.ts'
 import { failed, ok, skipped, type Check, type Finding } from '../check.ts'
-import { type Answer, Browser } from './browser.ts'
+import { type HttpResponse, Browser } from './browser.ts'
 
 /** An app that does not exist. Its id is valid, so that nodes look for its session. */
 const NO_APP = { id: 'doctor', port: 1 }
@@ -33,16 +33,18 @@ export const appDomain: Check = {
     const answer = await new Browser({ address })
       .send('GET', '/health')
       .catch((error: Error) => error)
-    return judgedAnswer(answer, { address, domain })
+    return judgeResponse(answer, { address, domain })
   },
 }
 
 /** Judges the answer to a request for `/health` at the own address of a web app that does not exist. */
-export function judgedAnswer(
-  answer: Pick<Answer, 'status' | 'body'> | Error,
+export function judgeResponse(
+  response: Pick<HttpResponse, 'status' | 'body'> | Error,
   { address, domain }: { readonly address: string; readonly domain: string },
 ): Finding {
-  return answer instanceof Error ? unreachable(address, domain, answer) : judged(address, answer)
+  return response instanceof Error
+    ? unreachable(address, domain, response)
+    : judged(address, response)
 }
 
 function unreachable(address: string, domain: string, error: Error): Finding {
@@ -55,7 +57,7 @@ function unreachable(address: string, domain: string, error: Error): Finding {
   return failed(`Web apps cannot be opened: ${address} is unreachable: ${error.message}`, mend)
 }
 
-function judged(address: string, { status, body }: Pick<Answer, 'status' | 'body'>): Finding {
+function judged(address: string, { status, body }: Pick<HttpResponse, 'status' | 'body'>): Finding {
   if (body.includes('SESSION_NOT_FOUND')) return ok(`Web apps have addresses such as ${address}.`)
   // Atelier's own page answers if the name of the host was lost on the way.
   return status === 200 && body.includes('"ok"')

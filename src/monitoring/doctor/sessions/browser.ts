@@ -7,7 +7,7 @@ import { trustedCertificates } from '../../../system/trusted-certificates.ts'
 /** How long a response may take, in ms. */
 const ANSWER_MS = 15_000
 
-export interface Answer {
+export interface HttpResponse {
   readonly status: number
   readonly headers: IncomingMessage['headers']
   readonly body: string
@@ -29,7 +29,7 @@ export class Browser {
   }
 
   /** Sends a request, with an object as JSON body. Does not follow redirects. */
-  async send(method: string, path: string, body?: object): Promise<Answer> {
+  async send(method: string, path: string, body?: object): Promise<HttpResponse> {
     const request = this.#request(method, path, {
       ...(body && { 'content-type': 'application/json' }),
     })
@@ -43,7 +43,7 @@ export class Browser {
   }
 
   /** Opens a WebSocket. Returns its connection, or the response if there is none. */
-  async upgrade(path: string): Promise<Duplex | Answer> {
+  async upgrade(path: string): Promise<Duplex | HttpResponse> {
     const request = this.#request('GET', path, {
       connection: 'Upgrade',
       upgrade: 'websocket',
@@ -87,6 +87,6 @@ export class Browser {
   }
 }
 
-export function isOpen(outcome: Duplex | Answer): outcome is Duplex {
+export function isOpen(outcome: Duplex | HttpResponse): outcome is Duplex {
   return 'destroy' in outcome
 }

@@ -5,7 +5,7 @@ import { DOCTOR_SESSION } from '../../../sessions/session.ts'
 import type { DoctorContext } from '../doctor-context.ts'
 import { CheckSkipped } from '../check-skipped.ts'
 import { slurmOptions } from '../slurm/slurm-options.ts'
-import type { Answer } from './browser.ts'
+import type { HttpResponse } from './browser.ts'
 import { toldBy } from './signed-in.ts'
 
 const POLL_MS = 300
@@ -94,7 +94,7 @@ async function choicesOf(context: DoctorContext): Promise<object> {
   return { cluster, options: await slurmOptions(context, cluster) }
 }
 
-async function startHere(context: DoctorContext, wanted: object): Promise<Answer> {
+async function startHere(context: DoctorContext, wanted: object): Promise<HttpResponse> {
   const browser = await context.browser()
   const start = (body: object) => browser.send('POST', '/api/v1/sessions', body)
   if (context.node === undefined) return start(wanted)

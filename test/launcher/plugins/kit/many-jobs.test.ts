@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import t from 'tap'
-import { jobsAnswer, Subscribers } from '../../../../src/launcher/plugins/kit/answers.ts'
+import { jobsResponse, Subscribers } from '../../../../src/launcher/plugins/kit/answers.ts'
 import type { JobRecord } from '../../../../src/launcher/plugins/kit/job-record.ts'
 import { readTcpTables } from '../../../../src/launcher/plugins/kit/processes.ts'
 import { parseListeners, readListeners } from '../../../../src/launcher/plugins/kit/served-ports.ts'
@@ -12,9 +12,9 @@ t.test('a list of states never serialises the scripts of the jobs', async (t) =>
   const args = { toJSON: () => (serialised++, ['x'.repeat(30_000)]) }
   const record = { id: 'j', status: 'Running', details: { args } } as unknown as JobRecord
   const records = Array.from({ length: 1000 }, () => record)
-  JSON.stringify(jobsAnswer(records, 'Local', STATE_FIELDS))
+  JSON.stringify(jobsResponse(records, 'Local', STATE_FIELDS))
   t.equal(serialised, 0)
-  t.notMatch(JSON.stringify(jobsAnswer(records, 'Local', [])), 'args', 'too large for a message')
+  t.notMatch(JSON.stringify(jobsResponse(records, 'Local', [])), 'args', 'too large for a message')
   t.ok(serialised < 100, 'and it stops measuring them at the limit')
 })
 

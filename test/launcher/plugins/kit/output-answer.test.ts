@@ -1,16 +1,16 @@
 import { PassThrough } from 'node:stream'
 import { setImmediate as turn } from 'node:timers/promises'
 import t from 'tap'
-import { Answers } from '../../../../src/launcher/plugins/kit/answers.ts'
-import { OutputAnswer } from '../../../../src/launcher/plugins/kit/output-answer.ts'
+import { ResponseWriter } from '../../../../src/launcher/plugins/kit/answers.ts'
+import { OutputResponse } from '../../../../src/launcher/plugins/kit/output-answer.ts'
 
-for (const [event, cause] of Object.entries<(answer: OutputAnswer) => void>({
+for (const [event, cause] of Object.entries<(response: OutputResponse) => void>({
   'the Launcher has caught up': (answer) => answer.acknowledge(32),
   'the stream is closed': (answer) => answer.close(),
 })) {
   t.test(`both outputs of a job stop waiting when ${event}`, async (t) => {
-    const answers = new Answers({ output: new PassThrough().resume() })
-    const answer = new OutputAnswer({ answers, requestId: 1, isPaced: true })
+    const answers = new ResponseWriter({ output: new PassThrough().resume() })
+    const answer = new OutputResponse({ responses: answers, requestId: 1, isPaced: true })
     for (let count = 0; count < 32; count++) await answer.send('stdout', 'line\n')
     const done: string[] = []
     for (const type of ['stdout', 'stderr'] as const) {

@@ -27,7 +27,7 @@ async function createAt(t: Test, attempts: number[], ready: number): Promise<unk
 }
 
 t.test('an API server that has not yet read its roles refuses no job', async (t) => {
-  for (const ready of [403, 500]) await t.rejects(createAt(t, [403], ready), { name: 'NoAnswer' })
+  for (const ready of [403, 500]) await t.rejects(createAt(t, [403], ready), { name: 'NoResponse' })
   t.equal(await createAt(t, [403, 201], 200), 'created', 'it has become ready in the meantime')
 })
 

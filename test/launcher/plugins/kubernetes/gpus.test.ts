@@ -1,5 +1,5 @@
 import t from 'tap'
-import { clusterAnswer } from '../../../../src/launcher/plugins/kubernetes/cluster-features.ts'
+import { clusterResponse } from '../../../../src/launcher/plugins/kubernetes/cluster-features.ts'
 import { strictly } from '../../../fixtures/strictly.ts'
 import { depsOf, templateOf } from './fixtures/pod-templates.ts'
 
@@ -33,7 +33,7 @@ t.test('the settings alone say which GPUs a queue has', async (t) => {
   for (const [toml, ...queues] of cases) {
     const { settings, config } = depsOf(toml)
     const offers = { queues: queues.map((gpus) => ({ gpus })) }
-    t.match(clusterAnswer(settings, config), strictly({ offers }), toml)
+    t.match(clusterResponse(settings, config), strictly({ offers }), toml)
   }
 })
 

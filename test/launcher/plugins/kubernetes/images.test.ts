@@ -1,5 +1,5 @@
 import t from 'tap'
-import { clusterAnswer } from '../../../../src/launcher/plugins/kubernetes/cluster-features.ts'
+import { clusterResponse } from '../../../../src/launcher/plugins/kubernetes/cluster-features.ts'
 import { strictly } from '../../../fixtures/strictly.ts'
 import { depsOf } from './fixtures/pod-templates.ts'
 
@@ -28,7 +28,7 @@ t.test('an image without the IDE is refused with the images that have it', async
 t.test('the cluster offers the titles and IDEs of images, and its defaults', async (t) => {
   const { settings, config } = depsOf(SETTINGS)
   t.match(
-    clusterAnswer(settings, config),
+    clusterResponse(settings, config),
     strictly({
       offers: {
         imageDetails: [

@@ -10,7 +10,7 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import t, { type Test } from 'tap'
-import type { Answers } from '../../../../src/launcher/plugins/kit/answers.ts'
+import type { ResponseWriter } from '../../../../src/launcher/plugins/kit/answers.ts'
 import { readStat } from '../../../../src/launcher/plugins/kit/processes.ts'
 import { JobDirectory } from '../../../../src/launcher/plugins/local/job-directory.ts'
 import { JobCgroups } from '../../../../src/launcher/plugins/local/job-cgroups.ts'
@@ -76,7 +76,7 @@ async function output(
       else if (text !== '') pieces.push({ type: outputType, text })
       onText(text)
     },
-  } as unknown as Answers
+  } as unknown as ResponseWriter
   const stream = new OutputStreams(answers, jobOutput(jobs))
   const user = { username: '*', requestUsername: '*' }
   const request = { messageType: 6, requestId: 1, ...user, jobId, encodedJobId: '' } as const

@@ -10,8 +10,8 @@ import {
   userOf,
   refuseUnsupported,
 } from '../../../../src/launcher/plugins/kit/job-record.ts'
-import { jobsAnswer } from '../../../../src/launcher/plugins/kit/answers.ts'
-import { networkAnswer } from '../../../../src/launcher/plugins/local/plugin.ts'
+import { jobsResponse } from '../../../../src/launcher/plugins/kit/answers.ts'
+import { networkResponse } from '../../../../src/launcher/plugins/local/plugin.ts'
 import { JobCgroups } from '../../../../src/launcher/plugins/local/job-cgroups.ts'
 import { plainJobs } from './fixtures/plain-jobs.ts'
 import { TrackingCgroups } from '../../../../src/launcher/plugins/local/tracking-cgroups.ts'
@@ -82,20 +82,20 @@ t.test('a list of many jobs stays small, even if the jobs have very long argumen
   const rest = { statusMessage: '', exitCode: null, pid: null, killRequested: false }
   const times = { submissionTime: '', lastUpdateTime: '', resourceProfile: '', resourceLimits: [] }
   const record = { ...state, ...rest, ...times, details: { args: ['x'.repeat(100_000)] } }
-  const many = jobsAnswer(
+  const many = jobsResponse(
     Array.from({ length: 60 }, () => record),
     'Local',
     [],
   )
   t.ok(JSON.stringify(many).length < 100_000)
-  t.match(jobsAnswer([record], 'Local', []), strictly({ jobs: [{ args: [/^x+$/] }] }))
+  t.match(jobsResponse([record], 'Local', []), strictly({ jobs: [{ args: [/^x+$/] }] }))
   t.same(onlyFields({ id: 'a', name: 'b', user: 'c' }, ['name']), { id: 'a', name: 'b' })
 })
 
 t.test('the endpoints of a job include its exposed ports', async (t) => {
   const exposedPorts = [{ targetPort: 80 }, { targetPort: 81, publishedPort: 8081 }]
   const endpoints = [/^unix:\/s$/, /^tcp:.*:80$/, /^tcp:.*:8081$/]
-  t.match(networkAnswer('/s', { exposedPorts }), strictly({ endpoints }))
+  t.match(networkResponse('/s', { exposedPorts }), strictly({ endpoints }))
 })
 
 t.test(

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Test } from 'tap'
-import type { ApiUser, SessionAnswer } from '../../../fixtures/api.ts'
+import type { ApiUser, SessionResponse } from '../../../fixtures/api.ts'
 import type { TestCluster } from '../../../fixtures/cluster.ts'
 import { sessionsAt, startOnEach, untilAllSeeAll } from '../../../fixtures/clients/cluster-view.ts'
 import { echoSocket } from '../../../fixtures/network/echo-socket.ts'
@@ -35,7 +35,7 @@ export async function databaseAway(t: Test, lastsMs: number): Promise<void> {
 interface Stage {
   readonly user: ApiUser
   readonly cluster: TestCluster
-  readonly sessions: readonly SessionAnswer[]
+  readonly sessions: readonly SessionResponse[]
 }
 
 /** Runs `happens` while all sessions are in use, and checks that sessions and nodes are not affected. */
@@ -68,7 +68,7 @@ async function throughout(
   )
   const started = await until(async () => {
     const wanted = { ide: 'jupyterlab' }
-    const { status, body } = await user.request<SessionAnswer>('POST', '/api/v1/sessions', wanted)
+    const { status, body } = await user.request<SessionResponse>('POST', '/api/v1/sessions', wanted)
     return status === 201 && body
   })
   await user.untilState(started.id, 'Active')

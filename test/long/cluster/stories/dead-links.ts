@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import type { Test } from 'tap'
-import type { ApiUser, SessionAnswer } from '../../../fixtures/api.ts'
+import type { ApiUser, SessionResponse } from '../../../fixtures/api.ts'
 import { type BALANCERS, startBalancer } from '../../../fixtures/network/balancers.ts'
 import type { TestCluster, TestNode } from '../../../fixtures/cluster.ts'
 import { startOnEach } from '../../../fixtures/clients/cluster-view.ts'
@@ -182,7 +182,7 @@ function connectionsTo(from: TestHost, to: TestHost, balancer: Balancer): number
   return lines.filter((line) => line.includes(`"${balancer}"`)).length
 }
 
-function loadOf(t: Test, { address, cookie }: ApiUser, sessions: readonly SessionAnswer[]) {
+function loadOf(t: Test, { address, cookie }: ApiUser, sessions: readonly SessionResponse[]) {
   const paths = ['/', '/api/v1/sessions', ...sessions.map(({ url }) => `${url}api/status`)]
   return steadyLoad(t, {
     perSecond: PER_SECOND,

@@ -1,5 +1,5 @@
 import type { Test } from 'tap'
-import { ApiUser, type SessionAnswer } from '../../../fixtures/api.ts'
+import { ApiUser, type SessionResponse } from '../../../fixtures/api.ts'
 import { TestCli } from '../../../fixtures/cli.ts'
 import type { TestCluster, TestNode } from '../../../fixtures/cluster.ts'
 import { sessionsAt, untilSeen, untilStateAt } from '../../../fixtures/clients/cluster-view.ts'
@@ -192,34 +192,41 @@ async function serverDies(t: Test, { cluster, nodes, user, far }: Stage) {
   )
 }
 
-function startOn(user: ApiUser, { name }: TestNode): Promise<SessionAnswer> {
+function startOn(user: ApiUser, { name }: TestNode): Promise<SessionResponse> {
   return user.start('jupyterlab', 'Active', { node: name })
 }
 
 /** Restarts a session of a lost node on another node. */
-async function startAgain(t: Test, user: ApiUser, { id }: SessionAnswer): Promise<SessionAnswer> {
+async function startAgain(
+  t: Test,
+  user: ApiUser,
+  { id }: SessionResponse,
+): Promise<SessionResponse> {
   const { status } = await user.request('POST', `/api/v1/sessions/${id}/restart`)
   t.equal(status, 202)
   return user.untilState(id, 'Active')
 }
 
 /** Restarts a session of a lost node with `atelier session restart`. */
-async function startAgainByCommand(user: ApiUser, { id }: SessionAnswer): Promise<SessionAnswer> {
+async function startAgainByCommand(
+  user: ApiUser,
+  { id }: SessionResponse,
+): Promise<SessionResponse> {
   const wanted = { name: 'command line', scopes: ['read', 'sessions'], expiresInDays: 1 }
   const { body } = await user.request<{ token: string }>('POST', '/api/v1/tokens', wanted)
   const environment = { ATELIER_ADDRESS: user.address, ATELIER_TOKEN: body.token }
   const cli = new TestCli({ directory: '/nonexistent', environment })
-  return cli.json<SessionAnswer>('session', 'restart', id, '--wait')
+  return cli.json<SessionResponse>('session', 'restart', id, '--wait')
 }
 
-async function remove(user: ApiUser, { id }: SessionAnswer): Promise<void> {
+async function remove(user: ApiUser, { id }: SessionResponse): Promise<void> {
   await until(async () => {
     const { status } = await user.request('DELETE', `/api/v1/sessions/${id}?force=true`)
     return status === 404
   })
 }
 
-async function epochOf({ db }: TestCluster, { id }: SessionAnswer): Promise<number | undefined> {
+async function epochOf({ db }: TestCluster, { id }: SessionResponse): Promise<number | undefined> {
   const rows = await db.query<{ epoch: number }>(
     'select epoch from atelier.sessions where id = $1',
     [id],

@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Test } from 'tap'
-import type { ApiUser, SessionAnswer } from '../../../fixtures/api.ts'
+import type { ApiUser, SessionResponse } from '../../../fixtures/api.ts'
 import { dataDirectory } from '../../../fixtures/atelier.ts'
 import { type BALANCERS, startBalancer } from '../../../fixtures/network/balancers.ts'
 import type { TestNode } from '../../../fixtures/cluster.ts'
@@ -135,7 +135,11 @@ export async function nodeWithoutService(
   }
 }
 
-function openSockets(t: Test, user: ApiUser, sessions: readonly SessionAnswer[]): FaithfulSocket[] {
+function openSockets(
+  t: Test,
+  user: ApiUser,
+  sessions: readonly SessionResponse[],
+): FaithfulSocket[] {
   return Array.from({ length: SOCKETS }, (_, at) => {
     const path = `${sessions[at % sessions.length]?.url}api/echo`
     const socket = new FaithfulSocket({ user, path })
@@ -144,7 +148,7 @@ function openSockets(t: Test, user: ApiUser, sessions: readonly SessionAnswer[])
   })
 }
 
-function loadOf(t: Test, { address, cookie }: ApiUser, sessions: readonly SessionAnswer[]) {
+function loadOf(t: Test, { address, cookie }: ApiUser, sessions: readonly SessionResponse[]) {
   const paths = ['/', '/api/v1/sessions', ...sessions.map(({ url }) => `${url}api/status`)]
   return steadyLoad(t, {
     perSecond: PER_SECOND,

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Test } from 'tap'
-import type { ApiUser, SessionAnswer } from '../../../fixtures/api.ts'
+import type { ApiUser, SessionResponse } from '../../../fixtures/api.ts'
 import type { TestCluster, TestNode } from '../../../fixtures/cluster.ts'
 import { sessionsAt, startOnEach, untilAllSeeAll } from '../../../fixtures/clients/cluster-view.ts'
 import { plainIdesIn, told } from '../../../fixtures/sessions/plain-ide.ts'
@@ -9,7 +9,7 @@ import { steadyRequests } from '../../../fixtures/clients/steady-requests.ts'
 import { threeOf } from '../../../fixtures/clients/three-of.ts'
 import { until } from '../../../fixtures/until.ts'
 
-interface ErrorAnswer {
+interface ErrorResponse {
   readonly error: { readonly code: string; readonly message: string }
 }
 
@@ -79,11 +79,11 @@ export async function partition(t: Test, lastsMs: number): Promise<void> {
 /** Waits until a request to a session on the other side fails. Checks that the error names the session's node. */
 async function tellsOf(
   t: Test,
-  { user, through, session }: { user: ApiUser; through: TestNode; session: SessionAnswer },
+  { user, through, session }: { user: ApiUser; through: TestNode; session: SessionResponse },
 ): Promise<void> {
   const there = user.at(through.address)
   const refused = await until(async () => {
-    const answer = await there.request<ErrorAnswer>('GET', `${session.url}api/told`)
+    const answer = await there.request<ErrorResponse>('GET', `${session.url}api/told`)
     return answer.status !== 200 && answer
   })
   t.match(refused, { status: 503, body: { error: { code: 'NODE_UNREACHABLE' } } })

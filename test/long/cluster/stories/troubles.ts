@@ -1,5 +1,5 @@
 import type { Test } from 'tap'
-import type { ApiUser, SessionAnswer } from '../../../fixtures/api.ts'
+import type { ApiUser, SessionResponse } from '../../../fixtures/api.ts'
 import { BALANCERS, startBalancer } from '../../../fixtures/network/balancers.ts'
 import type { LogLine, TestNode } from '../../../fixtures/cluster.ts'
 import { startOnEach, untilAllSeeAll } from '../../../fixtures/clients/cluster-view.ts'
@@ -126,7 +126,7 @@ async function startAndStop(user: ApiUser): Promise<readonly number[]> {
   const statuses: number[] = []
   for (let at = 0; at < 2; at++) {
     const wanted = { ide: 'jupyterlab' }
-    const start = () => user.request<SessionAnswer>('POST', '/api/v1/sessions', wanted)
+    const start = () => user.request<SessionResponse>('POST', '/api/v1/sessions', wanted)
     // HAProxy may close a reused connection without a response. Browsers then retry the request.
     const { status, body } = await start().catch(start)
     statuses.push(status)

@@ -4,7 +4,7 @@ import { invalidRequest, PLUGIN_ERROR, PluginError } from '../../../service/plug
 import type { Operation, Status } from '../batch-system.ts'
 import { wrongState } from '../job-record.ts'
 import { CANCELED } from './folder-state.ts'
-import { type BatchDeps, noAnswer, refusalOf } from './parts.ts'
+import { type BatchDeps, noResponseError, refusalOf } from './parts.ts'
 import { batchJobOf, type BatchRecord, LOST } from './record.ts'
 import type { JobUpdates } from './updates.ts'
 
@@ -93,7 +93,7 @@ export class JobControl {
 
   async #current(id: string): Promise<BatchRecord> {
     const { system, jobs, poller } = this.#deps
-    if (!(await poller.refresh())) throw noAnswer(system)
+    if (!(await poller.refresh())) throw noResponseError(system)
     const job = jobs.get(id)
     if (job !== undefined) return job
     throw new PluginError(PLUGIN_ERROR.jobNotFound, 'This job does not exist.')
@@ -107,7 +107,7 @@ export class JobControl {
       .control({ ...batchJobOf(job), ...(task !== undefined && { task }) }, operation)
       .catch((error: unknown) => {
         log.warn({ err: error, job: job.id, operation }, 'Cannot control a job')
-        throw refusalOf(error) ?? noAnswer(system)
+        throw refusalOf(error) ?? noResponseError(system)
       })
   }
 }

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { isFinalStatus, type JobStatus } from '../../../service/job.ts'
 import type { RequestOf } from '../../../service/plugin-requests.ts'
 import {
-  type OutputAnswer,
+  type OutputResponse,
   type OutputSource,
   type OutputType,
   outputTypes,
@@ -37,39 +37,39 @@ export class JobOutput implements OutputSource {
     this.#deps = deps
   }
 
-  async send(request: RequestOf<6>, answer: OutputAnswer): Promise<void> {
+  async send(request: RequestOf<6>, response: OutputResponse): Promise<void> {
     const job = this.#deps.jobs.find(request)
     // A job may write both outputs to the same file, which is read only once.
     const types = outputTypes(request).slice(0, job.stdout === job.stderr ? 1 : 2)
     if (request.tailBytes !== undefined) {
       const which = `--bytes=${Math.ceil(request.tailBytes / types.length)}`
-      await send(answer, types, (type) => this.#read(job, type, which, answer))
+      await send(response, types, (type) => this.#read(job, type, which, response))
     } else if (isArray(job)) {
-      await this.#sendTasks(job, types, answer)
+      await this.#sendTasks(job, types, response)
     } else {
-      void this.#awaitExit(job, answer.signal)
-      await send(answer, types, (type) => this.#follow(job, type, answer.signal))
+      void this.#awaitExit(job, response.signal)
+      await send(response, types, (type) => this.#follow(job, type, response.signal))
     }
-    await answer.complete()
+    await response.complete()
   }
 
   /** Sends one task after the other, because a node that reconnects skips as many bytes as it has stored. */
   async #sendTasks(
     job: BatchRecord,
     types: readonly OutputType[],
-    answer: OutputAnswer,
+    response: OutputResponse,
   ): Promise<void> {
     let isLineOpen = false
     for (const index of job.runs?.tasks ?? []) {
-      const begun = this.#when(job, answer.signal, (now) => stateOf(now, index) !== 'Pending')
+      const begun = this.#when(job, response.signal, (now) => stateOf(now, index) !== 'Pending')
       if (!begun.signal.aborted) await once(begun.signal, 'abort')
       begun.stop()
-      if (answer.signal.aborted) return
+      if (response.signal.aborted) return
       if (stateOf(this.#current(job), index) === 'Canceled') continue
       if (types.includes('stdout'))
-        await answer.send('stdout', `${isLineOpen ? '\n' : ''}[… Task ${index} …]\n`)
-      const last = await send(answer, types, (type) =>
-        this.#follow(job, type, answer.signal, index),
+        await response.send('stdout', `${isLineOpen ? '\n' : ''}[… Task ${index} …]\n`)
+      const last = await send(response, types, (type) =>
+        this.#follow(job, type, response.signal, index),
       )
       isLineOpen = last.get('stdout')?.endsWith('\n') === false
     }
@@ -142,7 +142,7 @@ export class JobOutput implements OutputSource {
     job: BatchRecord,
     type: OutputType,
     which: string,
-    { signal }: Pick<OutputAnswer, 'signal'>,
+    { signal }: Pick<OutputResponse, 'signal'>,
   ): AsyncGenerator<string> {
     const decoder = new OutputDecoder()
     for await (const bytes of this.#tail(job, job[type], [which], signal))
@@ -214,7 +214,7 @@ export class JobOutput implements OutputSource {
 
 /** Sends the texts of these outputs side by side. Returns the last text of each. */
 async function send(
-  answer: OutputAnswer,
+  response: OutputResponse,
   types: readonly OutputType[],
   textsOf: (type: OutputType) => AsyncIterable<string>,
 ): Promise<ReadonlyMap<OutputType, string>> {
@@ -222,9 +222,9 @@ async function send(
   await Promise.all(
     types.map(async (type) => {
       for await (const text of textsOf(type)) {
-        if (answer.signal.aborted) return
+        if (response.signal.aborted) return
         last.set(type, text)
-        await answer.send(type, text)
+        await response.send(type, text)
       }
     }),
   )

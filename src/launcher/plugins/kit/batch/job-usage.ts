@@ -63,14 +63,14 @@ export class JobUsage implements UsageMeter {
       this.#deps.log.warn({ err: error, job: job.id }, 'Cannot measure the resource usage of a job')
     })
     createInterface({ input: process.stdout }).on('line', (line) => {
-      const usage = usageAnswer(line, measurement)
+      const usage = usageResponse(line, measurement)
       if (usage !== undefined) void report(job, usage).catch(() => {})
     })
   }
 }
 
 /** Converts a line of measure-job.sh; undefined if it is incomplete or known. */
-function usageAnswer(line: string, measurement: Measurement): object | undefined {
+function usageResponse(line: string, measurement: Measurement): object | undefined {
   if (!/^\d+\.\d+( \d+){3}$/.test(line)) return undefined
   const [uptime = 0, cpuTicks = 0, resident = 0, virtual = 0] = line.split(' ').map(Number)
   const now = { at: uptime * 1000, cpuSeconds: cpuSeconds([{ cpuTicks }]) }

@@ -14,7 +14,7 @@ import type { AccountCommands } from './commands.ts'
 import { JobControl } from './control.ts'
 import { permitOf } from './folder-state.ts'
 import { JobFolders } from './folders.ts'
-import { type BatchDeps, noAnswer } from './parts.ts'
+import { type BatchDeps, noResponseError } from './parts.ts'
 import { Poller } from './poller.ts'
 import type { BatchRecord } from './record.ts'
 import { JobSubmission } from './submission.ts'
@@ -197,7 +197,7 @@ export class BatchJobs {
     this.#updates.doubt(id)
     if (await this.refresh()) return
     jobs.forget(id)
-    throw noAnswer(system)
+    throw noResponseError(system)
   }
 
   #expire(): void {

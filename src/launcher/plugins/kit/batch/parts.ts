@@ -20,7 +20,7 @@ export interface BatchDeps {
 }
 
 /** Returns the error of a request that the batch system did not answer. The Launcher may repeat the request. */
-export function noAnswer({ name }: Pick<BatchSystem, 'name'>): PluginError {
+export function noResponseError({ name }: Pick<BatchSystem, 'name'>): PluginError {
   return new PluginError(PLUGIN_ERROR.timeout, `${name} does not answer.`)
 }
 
@@ -38,7 +38,7 @@ export async function searchId(
 ): Promise<string | undefined> {
   const found = await system.search?.(accountOf(job)).catch((error: unknown) => {
     log.warn({ err: error, job: job.id }, 'Cannot search for a job')
-    throw noAnswer(system)
+    throw noResponseError(system)
   })
   return found?.find((each) => each.mark === markOf(job) && hasOwner(each, job))?.id
 }

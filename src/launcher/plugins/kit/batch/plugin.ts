@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises'
 import { env, geteuid } from 'node:process'
 import type { SubmittedJob } from '../../../service/plugin-requests.ts'
 import { RESPONSE } from '../../../service/protocol.ts'
-import { type Answer } from '../answers.ts'
+import { type PluginResponse } from '../answers.ts'
 import type { BatchSystem, PluginContext } from '../batch-system.ts'
 import { JobAccounts } from '../job-accounts.ts'
 import {
@@ -15,7 +15,7 @@ import {
 import { AccountCommands } from './commands.ts'
 import { BatchJobs } from './jobs.ts'
 import { JobOutput } from './job-output.ts'
-import { noAnswer, refusalOf } from './parts.ts'
+import { noResponseError, refusalOf } from './parts.ts'
 import { reportedRecord } from './record.ts'
 import { JobUsage } from './job-usage.ts'
 import { requireRunning } from '../job-record.ts'
@@ -86,9 +86,12 @@ async function resolved(host: string): Promise<string[]> {
   return found.map(({ address }) => address)
 }
 
-async function clusterInfo(system: BatchSystem<SubmittedJob>, user: string): Promise<Answer> {
+async function clusterInfo(
+  system: BatchSystem<SubmittedJob>,
+  user: string,
+): Promise<PluginResponse> {
   const description = await system.describe?.(user).catch((error: unknown) => {
-    throw refusalOf(error) ?? noAnswer(system)
+    throw refusalOf(error) ?? noResponseError(system)
   })
   return {
     supportsContainers: false,

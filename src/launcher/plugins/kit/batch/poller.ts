@@ -21,7 +21,7 @@ export class Poller {
   #current: Promise<boolean> | undefined
   #next: Promise<boolean> | undefined
   #lookedAt = 0
-  #answerMs = 0
+  #responseMs = 0
   #silentSince: number | undefined
   #isRequested = false
   #isStopped = false
@@ -66,7 +66,7 @@ export class Poller {
       return undefined
     })
     this.#lookedAt = performance.now()
-    this.#answerMs = answerMs ?? 0
+    this.#responseMs = answerMs ?? 0
     this.#silentSince = answerMs === undefined ? (this.#silentSince ?? this.#lookedAt) : undefined
     this.#current = undefined
     this.#plan()
@@ -87,7 +87,7 @@ export class Poller {
       })),
       interval: this.#deps.interval,
       isAsked: this.#isRequested,
-      answerMs: this.#answerMs,
+      answerMs: this.#responseMs,
       silentFor: now - (this.#silentSince ?? now),
     })
     if (pause === undefined) return

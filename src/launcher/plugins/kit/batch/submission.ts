@@ -4,7 +4,7 @@ import { type SubmittedJob, submittedJob } from '../../../service/plugin-request
 import { type ScriptOptions, Unreachable } from '../batch-system.ts'
 import { describeJob } from './adoption.ts'
 import { markOf, newAttempt, newJobId } from './job-id.ts'
-import { type BatchDeps, noAnswer, refusalOf, searchId } from './parts.ts'
+import { type BatchDeps, noResponseError, refusalOf, searchId } from './parts.ts'
 import { accountOf, type BatchRecord, LOST, newBatchRecord } from './record.ts'
 import { batchVariables, VARIABLES_FILE } from '../start/batch-script.ts'
 
@@ -130,7 +130,7 @@ export class JobSubmission {
     const content = { description: describeJob(record), submission: JSON.stringify(request) }
     if (!(await folders.create(record, content))) {
       if (await this.#isSubmittedElsewhere(record)) return
-      if (!(await folders.create(record, content))) throw noAnswer(system)
+      if (!(await folders.create(record, content))) throw noResponseError(system)
     }
     try {
       jobs.add(record)
@@ -146,11 +146,11 @@ export class JobSubmission {
       if (refusal !== undefined || error instanceof Unreachable) {
         jobs.forget(id)
         await folders.withdraw(record)
-        throw refusal ?? noAnswer(system)
+        throw refusal ?? noResponseError(system)
       }
       log.warn({ err: error, job: id }, `${system.name} did not confirm a job`)
       await poller.refresh()
-      if (!jobs.get(id)?.batchId) throw noAnswer(system)
+      if (!jobs.get(id)?.batchId) throw noResponseError(system)
     }
   }
 
@@ -182,7 +182,7 @@ export class JobSubmission {
     const { system, jobs, poller } = this.#deps
     if (jobs.get(id)?.batchId === null) await poller.refresh()
     const known = jobs.get(id)
-    if (known?.batchId === null) throw noAnswer(system)
+    if (known?.batchId === null) throw noResponseError(system)
     return known !== undefined
   }
 
@@ -197,7 +197,7 @@ export class JobSubmission {
     await recall(record.id)
     if (jobs.get(record.id) !== undefined) return true
     if (before !== undefined && (await folders.withdraw(record, before.attempt))) return false
-    throw noAnswer(system)
+    throw noResponseError(system)
   }
 }
 

@@ -24,7 +24,7 @@ export class JobUpdates {
   /** The jobs whose folder must be read even if the batch system says that they wait or run. */
   readonly #doubted = new Set<string>()
   #vanished: ReadonlySet<string> = new Set()
-  #answers = true
+  #isReachable = true
 
   constructor(deps: BatchDeps & { readonly submission: JobSubmission }) {
     this.#deps = deps
@@ -54,7 +54,7 @@ export class JobUpdates {
       return this.#noteSilence(error)
     }
     const answerMs = performance.now() - begin
-    this.#noteAnswer()
+    this.#noteResponse()
     const vanished = confirmed.filter((job) => queue(job).length === 0)
     this.#vanished = new Set(vanished.map(({ id }) => id))
     const accounting = await lookup(vanished, async (jobs) => (await system.results?.(jobs)) ?? [])
@@ -156,13 +156,14 @@ export class JobUpdates {
 
   #noteSilence(error: unknown): undefined {
     const { system, log } = this.#deps
-    if (this.#answers) log.warn({ reason: errorMessage(error) }, `${system.name} does not answer`)
-    this.#answers = false
+    if (this.#isReachable)
+      log.warn({ reason: errorMessage(error) }, `${system.name} does not answer`)
+    this.#isReachable = false
   }
 
-  #noteAnswer(): void {
-    if (this.#answers) return
-    this.#answers = true
+  #noteResponse(): void {
+    if (this.#isReachable) return
+    this.#isReachable = true
     this.#deps.log.info({}, `${this.#deps.system.name} answers again`)
     this.doubt()
   }
