@@ -3,7 +3,7 @@ import type { Sample, Series } from '../report/result.ts'
 import type { BenchContext, Effort } from './bench-case.ts'
 
 /** Maximum number of warm-up periods to reach the warm-up count. */
-const MOST_WARM_UPS = 4
+const MAX_WARM_UPS = 4
 const ROUND_SECONDS = 1
 
 /** The result of one measurement of a contender, without the CPU time. `inRounds` adds the CPU time. */
@@ -63,7 +63,7 @@ async function warmUp(contender: Contender, measure: Measure, effort: Effort): P
   do {
     count += (await measured(contender, measure, warmUpSeconds)).count
     passed = (performance.now() - start) / 1000
-  } while (count < warmUpCount && passed < MOST_WARM_UPS * warmUpSeconds)
+  } while (count < warmUpCount && passed < MAX_WARM_UPS * warmUpSeconds)
 }
 
 async function measured(

@@ -13,7 +13,7 @@ const resultSchema = z.object({
 export type WrkResult = z.infer<typeof resultSchema>
 
 /** Maximum size of the response headers, which `bodyBytes` does not include. */
-const MOST_HEAD_BYTES = 2048
+const MAX_HEAD_BYTES = 2048
 
 /**
  * Parses the output of wrk with wrk.lua. Throws if a response was an error or its length is not `bodyBytes`, because
@@ -29,7 +29,7 @@ export function parseWrk(output: string, bodyBytes: number): WrkResult {
   }
   if (result.requests === 0) throw new Error('no request was answered')
   const bytes = result.bytes / result.requests
-  if (bytes < bodyBytes || bytes > bodyBytes + MOST_HEAD_BYTES) {
+  if (bytes < bodyBytes || bytes > bodyBytes + MAX_HEAD_BYTES) {
     throw new Error(`an answer had ${Math.round(bytes)} bytes instead of ${bodyBytes} and a head`)
   }
   return result

@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream'
 import type { Context } from 'koa'
 
 const KEEP_ALIVE_MS = 15_000
-const BUFFERED_MOST = 1024 * 1024
+const MAX_BUFFERED_BYTES = 1024 * 1024
 
 /** An open stream of server-sent events (WHATWG HTML, 9.2). */
 export interface EventStream {
@@ -40,7 +40,7 @@ export function eventStream(ctx: Context): EventStream {
     signal: gone.signal,
     send(data, event, id) {
       if (stream.destroyed || stream.writableEnded) return
-      if (stream.writableLength > BUFFERED_MOST) return void stream.destroy()
+      if (stream.writableLength > MAX_BUFFERED_BYTES) return void stream.destroy()
       const name = event === undefined ? '' : `event: ${event}\n`
       const place = id === undefined ? '' : `id: ${id}\n`
       stream.write(`${name}${place}data: ${JSON.stringify(data)}\n\n`)
@@ -59,18 +59,18 @@ export function eventStream(ctx: Context): EventStream {
 }
 
 /** Maximum number of event streams that a user can have open. */
-export const STREAMS_MOST = 100
+export const MAX_STREAMS = 100
 
 /**
  * Limits the open event streams of each user. Above `most`, the oldest is closed, so that a
  * forgotten program cannot exhaust the server.
  */
 export class OpenStreams {
-  readonly #most: number
+  readonly #max: number
   readonly #ofUser = new Map<string, Set<Pick<EventStream, 'end'>>>()
 
   constructor({ most }: { most: number }) {
-    this.#most = most
+    this.#max = most
   }
 
   /** Counts a stream until it ends. */
@@ -84,7 +84,7 @@ export class OpenStreams {
     stream.signal.addEventListener('abort', closed)
     const [oldest] = open
     open.add(stream)
-    if (open.size <= this.#most || oldest === undefined) return
+    if (open.size <= this.#max || oldest === undefined) return
     // The browser may take a while to notice the end; do not count the stream until then.
     open.delete(oldest)
     oldest.end()

@@ -3,11 +3,11 @@ import { z } from 'zod'
 import type { AuditEvent, Detail } from './audit-event.ts'
 
 /** Maximum length of a name or address. */
-const NAME_MOST = 256
+const MAX_NAME_LENGTH = 256
 /** Maximum length of a text in the details, which fits any path. */
-const TEXT_MOST = 4096
+const MAX_TEXT_LENGTH = 4096
 /** Maximum number of details, and of texts in a list. */
-const ITEMS_MOST = 200
+const MAX_ITEMS = 200
 
 export const detailsSchema = z.record(
   z.string(),
@@ -49,7 +49,7 @@ export type Anchor = Pick<AuditEntry, 'number' | 'hash'>
 /** Creates the entry for an event. Postgres returns it unchanged, whatever its texts contain. */
 export function waitingEntry(event: AuditEvent, node: string | null, at: Date): WaitingEntry {
   const name = (text: string | null | undefined) =>
-    text == null ? null : keptText(text, NAME_MOST)
+    text == null ? null : keptText(text, MAX_NAME_LENGTH)
   return {
     id: randomUUID(),
     at: at.toISOString(),
@@ -67,17 +67,17 @@ export function keptDetails(details: object): Record<string, Detail> {
   return Object.fromEntries(
     Object.entries(details)
       .filter(([, value]) => value !== undefined)
-      .slice(0, ITEMS_MOST)
-      .map(([name, value]) => [keptText(name, NAME_MOST), keptDetail(value)]),
+      .slice(0, MAX_ITEMS)
+      .map(([name, value]) => [keptText(name, MAX_NAME_LENGTH), keptDetail(value)]),
   )
 }
 
 function keptDetail(value: unknown): Detail {
   if (value === null || typeof value === 'boolean') return value
   if (typeof value === 'number') return Number.isFinite(value) ? value : String(value)
-  if (!Array.isArray(value)) return keptText(asText(value), TEXT_MOST)
-  const kept = value.slice(0, ITEMS_MOST).map((item) => keptText(asText(item), NAME_MOST))
-  return value.length > ITEMS_MOST ? [...kept, '…'] : kept
+  if (!Array.isArray(value)) return keptText(asText(value), MAX_TEXT_LENGTH)
+  const kept = value.slice(0, MAX_ITEMS).map((item) => keptText(asText(item), MAX_NAME_LENGTH))
+  return value.length > MAX_ITEMS ? [...kept, '…'] : kept
 }
 
 function asText(value: unknown): string {

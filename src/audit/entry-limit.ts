@@ -7,7 +7,7 @@ export const REFUSALS_AN_HOUR = { all: 600, ofUser: 60 } as const
 /** How many permitted actions of one kind a node records in an hour. */
 export const USES_AN_HOUR = { all: 20_000, ofUser: 600 } as const
 /** Maximum number of users that a summary names. */
-const NAMED_MOST = 10
+const MAX_NAMED = 10
 
 interface Quota {
   readonly all: number
@@ -67,7 +67,7 @@ class EntryLimit {
     }
     this.#omitted ??= { since: now, count: 0, users: new Set() }
     this.#omitted.count += 1
-    if (user !== null && this.#omitted.users.size < NAMED_MOST) this.#omitted.users.add(user)
+    if (user !== null && this.#omitted.users.size < MAX_NAMED) this.#omitted.users.add(user)
     return false
   }
 

@@ -8,7 +8,7 @@ import { TokenConnections } from './token-connections.ts'
 
 const DAY_MS = 86_400_000
 /** The maximum number of tokens per user, which keeps the list readable. */
-const MOST = 100
+const MAX_TOKENS = 100
 const newId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12)
 const FRESH_MS = 30_000
 /** How long a cached token stays valid if the database does not answer. Users cannot revoke it there either. */
@@ -83,7 +83,8 @@ export class ApiTokens {
       const message = `Your own token expires at ${formatTime(by.expiresAt)}, and cannot create a token that expires later.`
       throw new AtelierError('FORBIDDEN_SCOPE', message)
     }
-    if ((await this.#store.list(by.user)).length >= MOST) throw new AtelierError('TOO_MANY_TOKENS')
+    if ((await this.#store.list(by.user)).length >= MAX_TOKENS)
+      throw new AtelierError('TOO_MANY_TOKENS')
     const token = newBearerToken()
     const apiToken = await this.#store.insert({
       id: newId(),

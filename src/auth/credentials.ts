@@ -15,7 +15,7 @@ export const HOST_PREFIX = '__Host-'
 const OUR_NAME = /^(?:__host-|__secure-)?atelier/i
 /** The cookie is renewed after this part of the idle lifetime, and after at most an hour, not with each request. */
 const RENEWAL_PART = 0.1
-const RENEWAL_MOST_MS = 3_600_000
+const MAX_RENEWAL_MS = 3_600_000
 
 /** A browser's sign-in, as its cookie describes it. Times are in ms since 1970. */
 export interface SignIn {
@@ -60,9 +60,7 @@ export function isRenewalDue(
   { idle }: Lifetimes,
   usedAt: number | undefined,
 ): boolean {
-  return (
-    usedAt !== undefined && usedAt - renewedAt >= Math.min(idle * RENEWAL_PART, RENEWAL_MOST_MS)
-  )
+  return usedAt !== undefined && usedAt - renewedAt >= Math.min(idle * RENEWAL_PART, MAX_RENEWAL_MS)
 }
 
 /** The signed cookie of a signed-in browser: a JWT (RFC 7519) that every node with the cluster key can verify. */

@@ -1,5 +1,5 @@
 /** The longest possible timer in Node, in ms. */
-const LONGEST_TIMER = 2 ** 31 - 1
+const MAX_TIMER = 2 ** 31 - 1
 
 /** Open connections that depend on a token, such as event streams. */
 export class TokenConnections {
@@ -18,7 +18,7 @@ export class TokenConnections {
       stop()
       end()
     }
-    const timer = left > LONGEST_TIMER ? undefined : setTimeout(once, left)
+    const timer = left > MAX_TIMER ? undefined : setTimeout(once, left)
     timer?.unref()
     ends.add(once)
     return stop

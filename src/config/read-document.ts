@@ -7,7 +7,7 @@ import { whyUnread } from './secret-files.ts'
 import type { Table } from './settings.ts'
 
 /** How many lines are corrected to find more mistakes, because each correction parses the whole file again. */
-const MOST_CORRECTED = 20
+const MAX_CORRECTED = 20
 
 /** A mistake in the configuration, with its place. */
 export interface Problem {
@@ -42,7 +42,7 @@ function parseDocument(file: string, text: string): Document {
   let mistake = mistakeIn(rows)
   while (mistake !== undefined) {
     const { line, message } = mistake
-    const correction = problems.length < MOST_CORRECTED ? correctLine(rows, line - 1) : undefined
+    const correction = problems.length < MAX_CORRECTED ? correctLine(rows, line - 1) : undefined
     const next = correction && mistakeIn(rows.with(line - 1, correction.line))
     if (correction === undefined || (next !== undefined && next.line <= line)) {
       const [reason = ''] = message.split('\n')

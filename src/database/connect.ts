@@ -13,13 +13,13 @@ import { urlProblem } from './url-problem.ts'
 
 const OLDEST_POSTGRES = 14
 
-const POOL_MOST = 10
+const MAX_POOL_SIZE = 10
 
 /**
  * Maximum number of connections of a node: its pool, the connection for hints, and one for
  * migrations or the search for the primary.
  */
-export const NODE_CONNECTIONS = POOL_MOST + 2
+export const NODE_CONNECTIONS = MAX_POOL_SIZE + 2
 
 /**
  * If a node is paused or cut off during a transaction, the server ends the transaction and frees its locks. That takes less
@@ -192,7 +192,7 @@ export class Database {
       ...this.#config,
       // The listener and the migrations set their own timeouts.
       query_timeout: 10_000,
-      max: POOL_MOST,
+      max: MAX_POOL_SIZE,
       idleTimeoutMillis: 30_000,
       onConnect: prepareConnection,
     })

@@ -29,7 +29,7 @@ export function retryWait(attempts: number, random: number): number | null {
   return wait === undefined ? null : Math.round(wait * (1 + random / 10))
 }
 
-const LONGEST_PERIOD_MS = 5000
+const MAX_PERIOD_MS = 5000
 /** Interval for checking for more deliveries while some are in progress. */
 const LOOK_AGAIN_MS = 500
 
@@ -55,7 +55,7 @@ export class DeliveryQueue<T extends Delivery = Delivery> implements Task {
   /** Results of attempts: delivered, postponed for a retry, or failed for good. */
   readonly attempts = new Tally(['delivered', 'postponed', 'failed'])
   readonly #deps: QueueDeps<T>
-  #period = LONGEST_PERIOD_MS
+  #period = MAX_PERIOD_MS
 
   constructor(deps: QueueDeps<T>) {
     this.#deps = deps
@@ -69,7 +69,7 @@ export class DeliveryQueue<T extends Delivery = Delivery> implements Task {
 
   /** Sends all due deliveries, including those that become due in the meantime. */
   async run(signal: AbortSignal): Promise<void> {
-    this.#period = LONGEST_PERIOD_MS
+    this.#period = MAX_PERIOD_MS
     if (this.#deps.isOn?.() === false) return
     const sending = new Set<Promise<void>>()
     try {
@@ -86,8 +86,8 @@ export class DeliveryQueue<T extends Delivery = Delivery> implements Task {
     } finally {
       await Promise.all(sending)
     }
-    const wait = (await this.#deps.store.untilDue()) ?? LONGEST_PERIOD_MS
-    this.#period = Math.min(Math.max(wait, 50), LONGEST_PERIOD_MS)
+    const wait = (await this.#deps.store.untilDue()) ?? MAX_PERIOD_MS
+    this.#period = Math.min(Math.max(wait, 50), MAX_PERIOD_MS)
   }
 
   async #claim(most: number, signal: AbortSignal): Promise<readonly T[]> {

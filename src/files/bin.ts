@@ -22,7 +22,7 @@ import { makeFolderIn, share, type Shared, sharedFolderOf, within } from './shar
 /** Names in the bin are shortened to this, because the name of the file about them is longer. */
 const NAME_BYTES = 200
 /** How many entries of a bin are listed. */
-const MOST = 1000
+const MAX_ENTRIES = 1000
 const STICKY = 0o1000
 const INFO = '.trashinfo'
 
@@ -279,7 +279,7 @@ async function entriesOf(bin: Bytes): Promise<readonly BinEntry[]> {
   const files = posix.join(bin, 'files')
   const names = await readdir(onDisk(files), 'latin1').catch(() => [])
   const entries = await Promise.all(
-    names.slice(0, MOST).map(async (name) => {
+    names.slice(0, MAX_ENTRIES).map(async (name) => {
       const known = await infoOf(posix.join(files, name)).catch(() => undefined)
       if (known === undefined) return []
       const { kind, size, path } = await entryOf(files, name)

@@ -14,7 +14,7 @@ const AT_ONCE = 256
 /** How long the order of a folder is kept for its next page, in ms. */
 const KEPT_MS = 10_000
 /** How many folders are kept. */
-const KEPT_MOST = 4
+const MAX_CACHED_FOLDERS = 4
 /** How long a link may take to lead to its target, in ms. */
 const TARGET_MS = 2000
 /** Two changes within this time may leave a folder with the same time, in ms. */
@@ -77,7 +77,7 @@ export class FolderListing {
     if (known && isCurrent && known.at - changedAt > CLOCK_MS) return known.names
     const names = await sorted(folder, await readNames(folder, query), query)
     const others = this.#kept.filter((each) => each.key !== key)
-    this.#kept = [{ key, at: now, changedAt, names }, ...others].slice(0, KEPT_MOST)
+    this.#kept = [{ key, at: now, changedAt, names }, ...others].slice(0, MAX_CACHED_FOLDERS)
     return names
   }
 }

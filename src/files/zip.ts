@@ -23,9 +23,9 @@ interface Listed {
 }
 
 /** Larger values need the fields of ZIP64. */
-const MOST = 0xff_ff_ff_ff
+const MAX_UINT32 = 0xff_ff_ff_ff
 /** Deflate makes data that it cannot compress slightly larger. */
-const LARGE = MOST - 16 * 1024 * 1024
+const LARGE = MAX_UINT32 - 16 * 1024 * 1024
 const LATER = 0x0008
 const UTF8 = 0x0800
 const DEFLATED = 8
@@ -83,7 +83,7 @@ function fields(...values: readonly (readonly [value: number, bytes: 2 | 4 | 8])
 
 function localHead(entry: ZipEntry): Buffer {
   const isLarge = entry.size > LARGE
-  const size = isLarge ? MOST : 0
+  const size = isLarge ? MAX_UINT32 : 0
   const sizes = isLarge ? fields([1, 2], [16, 2], [0, 8], [0, 8]) : Buffer.alloc(0)
   const more = Buffer.concat([sizes, timeField(entry)])
   const head = fields(
@@ -111,7 +111,7 @@ function dataDescriptor(deps: {
 }
 
 function directoryRecord({ entry, sum, packed, size, start }: Listed): Buffer {
-  const isLarge = Math.max(packed, size, start) >= MOST
+  const isLarge = Math.max(packed, size, start) >= MAX_UINT32
   const large = isLarge
     ? fields([1, 2], [24, 2], [size, 8], [packed, 8], [start, 8])
     : Buffer.alloc(0)
@@ -123,8 +123,8 @@ function directoryRecord({ entry, sum, packed, size, start }: Listed): Buffer {
     [VERSION, 2],
     ...common(entry),
     [sum, 4],
-    [isLarge ? MOST : packed, 4],
-    [isLarge ? MOST : size, 4],
+    [isLarge ? MAX_UINT32 : packed, 4],
+    [isLarge ? MAX_UINT32 : size, 4],
     [entry.name.length, 2],
     [more.length, 2],
     [0, 2],
@@ -132,7 +132,7 @@ function directoryRecord({ entry, sum, packed, size, start }: Listed): Buffer {
     [0, 2],
     [isFolder ? 0x10 : 0, 2],
     [entry.mode & 0xff_ff, 2],
-    [isLarge ? MOST : start, 4],
+    [isLarge ? MAX_UINT32 : start, 4],
   )
   return Buffer.concat([head, entry.name, more])
 }
@@ -150,11 +150,11 @@ function directoryEnd(deps: {
     [0, 2],
     [counted, 2],
     [counted, 2],
-    [Math.min(length, MOST), 4],
-    [Math.min(start, MOST), 4],
+    [Math.min(length, MAX_UINT32), 4],
+    [Math.min(start, MAX_UINT32), 4],
     [0, 2],
   )
-  if (count < 0xff_ff && length < MOST && start < MOST) return end
+  if (count < 0xff_ff && length < MAX_UINT32 && start < MAX_UINT32) return end
   const large = fields(
     [0x06_06_4b_50, 4],
     [44, 8],

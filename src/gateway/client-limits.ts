@@ -120,18 +120,18 @@ interface Waiting {
  * that wait because their recipient reads slowly.
  */
 export class StalledBodies {
-  readonly #longestMs: number
+  readonly #maxMs: number
   /** By connection, which has at most one request at a time. */
   readonly #waiting = new Map<Socket, Waiting>()
   #timer: NodeJS.Timeout | undefined
 
-  /** `longestMs` is the maximum time without new data. */
-  constructor({ longestMs }: { readonly longestMs: number }) {
-    this.#longestMs = longestMs
+  /** `maxMs` is the maximum time without new data. */
+  constructor({ maxMs }: { readonly maxMs: number }) {
+    this.#maxMs = maxMs
   }
 
   start(): void {
-    this.#timer = setInterval(() => this.#check(), this.#longestMs / BODY_CHECKS).unref()
+    this.#timer = setInterval(() => this.#check(), this.#maxMs / BODY_CHECKS).unref()
   }
 
   /** Monitors the body of this request. */
@@ -152,7 +152,7 @@ export class StalledBodies {
       else if (socket.bytesRead !== bytes || request.readableLength > 0) {
         waiting.bytes = socket.bytesRead
         waiting.since = now
-      } else if (now - since >= this.#longestMs) {
+      } else if (now - since >= this.#maxMs) {
         this.#waiting.delete(socket)
         this.#end(socket)
       }
@@ -162,7 +162,7 @@ export class StalledBodies {
   #end(socket: Socket): void {
     // An error message would be read as the response to the next request.
     if (!isResponding(socket) || hasBegunResponse(socket)) return void socket.destroy()
-    const seconds = Math.round(this.#longestMs / 1000)
+    const seconds = Math.round(this.#maxMs / 1000)
     const message = `No data of the request body arrived for ${seconds} seconds.`
     endWithError(socket, new AtelierError('REQUEST_TIMEOUT', message))
   }

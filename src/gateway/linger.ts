@@ -4,9 +4,9 @@ import { Socket } from 'node:net'
 /**
  * Lets a response arrive that began before the body of its request was complete (RFC 9112, 9.6). Browsers read a response
  * only after they have sent the whole body, and closing a connection with unread data resets it. So the node discards the
- * rest of the body before it closes the connection, for at most `longestMs` after the response.
+ * rest of the body before it closes the connection, for at most `maxMs` after the response.
  */
-export function linger(socket: Socket, request: IncomingMessage, longestMs: number): void {
+export function linger(socket: Socket, request: IncomingMessage, maxMs: number): void {
   const close = (): void => Socket.prototype.destroySoon.call(socket)
   let isAnswered = false
   const discardBody = (): void => {
@@ -26,7 +26,7 @@ export function linger(socket: Socket, request: IncomingMessage, longestMs: numb
     isAnswered = true
     socket.end()
     discardBody()
-    const limit = setTimeout(() => socket.destroy(), longestMs).unref()
+    const limit = setTimeout(() => socket.destroy(), maxMs).unref()
     socket.once('close', () => clearTimeout(limit))
   }
 }

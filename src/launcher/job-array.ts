@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { JOB_STATUSES, type JobTask } from './service/job.ts'
 
 /** The most tasks of an array. Each change of a job carries all of them. */
-export const TASKS_MOST = 1000
+export const MAX_TASKS = 1000
 
 /** A task, as plugins report it and the API returns it. */
 export const jobTask = z.object({
@@ -32,7 +32,7 @@ export function parseArray(text: string): ArraySpec | undefined {
       /^(\d{1,7})(?:-(\d{1,7})(?::([1-9]\d{0,6}))?)?$/.exec(range) ?? []
     if (first === undefined || Number(last) < Number(first)) return undefined
     for (let index = Number(first); index <= Number(last); index += Number(step)) {
-      if (indices.add(index).size > TASKS_MOST) return undefined
+      if (indices.add(index).size > MAX_TASKS) return undefined
     }
   }
   const atOnce = Math.min(indices.size, Number(throttle) || Infinity)

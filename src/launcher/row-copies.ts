@@ -3,7 +3,7 @@ import type { Job, JobSpec } from './service/job.ts'
 /** The field of a job's metadata that contains the copy. */
 const FIELD = 'atelierRow'
 /** The maximum length of a sealed copy. Plugins accept 64 KiB of metadata. */
-const LONGEST = 60_000
+const MAX_LENGTH = 60_000
 const KEY_TAG = 'key:'
 
 /** Encrypts and authenticates text with a key that only nodes have. */
@@ -35,7 +35,7 @@ export class RowCopies<Row> {
   async attach(spec: JobSpec, key: string, row: Row): Promise<JobSpec> {
     const copy: Copy<Row> = { key, user: spec.user, row }
     const sealed = await this.#seal.seal(JSON.stringify(copy))
-    if (sealed.length > LONGEST) return spec
+    if (sealed.length > MAX_LENGTH) return spec
     return { ...spec, metadata: { ...spec.metadata, [FIELD]: sealed } }
   }
 

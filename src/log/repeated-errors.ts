@@ -3,7 +3,7 @@ const REMIND_MS = 3_600_000
 /** An error that has not occurred for this time, in ms, counts as new. */
 const OVER_MS = 60_000
 /** Maximum number of different errors to remember. */
-const MOST = 1000
+const MAX_ENTRIES = 1000
 /** A service counts as available again when no request has failed for this time, in ms. */
 const STEADY_MS = 5000
 
@@ -45,7 +45,7 @@ export class RepeatedErrors {
     this.#known.delete(key)
     this.#known.set(key, { loggedAt: isRepeated ? known.loggedAt : now, seenAt: now })
     const [oldest = key] = this.#known.keys()
-    if (this.#known.size > MOST) this.#known.delete(oldest)
+    if (this.#known.size > MAX_ENTRIES) this.#known.delete(oldest)
     return isRepeated
   }
 }

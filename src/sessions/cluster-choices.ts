@@ -8,7 +8,7 @@ import { formatCount } from '../system/formats/format-count.ts'
 import type { UserLimits } from './limits.ts'
 
 /** The most that one session or job can have; null means unlimited or unknown. */
-export interface MostResources {
+export interface MaxResources {
   readonly maxCpus: number | null
   readonly maxMemoryMib: number | null
   readonly maxSeconds: number | null
@@ -20,13 +20,13 @@ export interface MostResources {
   readonly defaults?: ClusterOffers['queues'][number]['defaults']
 }
 
-interface QueueChoice extends MostResources {
+interface QueueChoice extends MaxResources {
   readonly name: string
   readonly isDefault: boolean
 }
 
 /** What a user can choose in a Launcher cluster. */
-export interface ClusterChoice extends MostResources {
+export interface ClusterChoice extends MaxResources {
   readonly name: string
   readonly isDefault: boolean
   /** False while its plugin does not respond; then only its name is known. */
@@ -67,7 +67,7 @@ export interface DescribedCluster {
   readonly offers: ClusterOffers
 }
 
-const NOTHING: MostResources = {
+const NOTHING: MaxResources = {
   maxCpus: null,
   maxMemoryMib: null,
   maxSeconds: null,
@@ -145,7 +145,7 @@ function allowedQueues({ queues }: DescribedCluster, limits: UserLimits): readon
 }
 
 /** Reads the limits of Posit's protocol, which apply to all queues. */
-function wholeCluster({ resourceLimits }: DescribedCluster): MostResources {
+function wholeCluster({ resourceLimits }: DescribedCluster): MaxResources {
   const mostOf = (type: string): number | null => {
     const text = resourceLimits.find((limit) => limit.type === type)?.maxValue ?? ''
     const value = Number(text)
@@ -162,7 +162,7 @@ function wholeCluster({ resourceLimits }: DescribedCluster): MostResources {
 
 const MIB = 1024 * 1024
 
-function withinLimits(most: MostResources, limits: UserLimits): MostResources {
+function withinLimits(most: MaxResources, limits: UserLimits): MaxResources {
   const memoryMib = limits.memoryBytes === null ? null : Math.floor(limits.memoryBytes / MIB)
   return {
     maxCpus: smaller(most.maxCpus, limits.cpus),
@@ -190,7 +190,7 @@ interface OptionProblem {
 }
 
 /** Returns the most that a session or job can have in this queue, or in the default one if null. */
-export function mostIn(cluster: ClusterChoice, queue: string | null): MostResources {
+export function maxResourcesIn(cluster: ClusterChoice, queue: string | null): MaxResources {
   const { queueDetails } = cluster
   return (
     queueDetails.find((each) => (queue === null ? each.isDefault : each.name === queue)) ?? cluster
@@ -217,7 +217,7 @@ export function optionProblems(
   // A cluster without accounting reports none, and ignores them.
   if (cluster.accounts.length > 0) oneOf('account', cluster.accounts, 'account')
   if (cluster.qos.length > 0) oneOf('qos', cluster.qos, 'QOS')
-  const most = decides ? certainIn(cluster, queue) : mostIn(cluster, queue)
+  const most = decides ? certainIn(cluster, queue) : maxResourcesIn(cluster, queue)
   const where = queue ?? cluster.name
   const atMost = (
     field: 'cpus' | 'memoryMib' | 'timeLimitSeconds',
@@ -261,7 +261,7 @@ export function optionProblems(
  * Returns what a cluster that decides cannot exceed: the size of its hosts. A QOS may allow more time, a hidden queue has other
  * hosts, and the site may choose any queue for a job that names none.
  */
-function certainIn(cluster: ClusterChoice, queue: string | null): MostResources {
+function certainIn(cluster: ClusterChoice, queue: string | null): MaxResources {
   const known = queue === null ? cluster : cluster.queueDetails.find(({ name }) => name === queue)
   return { ...(known ?? NOTHING), maxSeconds: null }
 }

@@ -52,7 +52,7 @@ export class GpuPool {
   }
 
   /** Returns the most GPUs that a node has for this cluster. */
-  most(cluster: string | null): number {
+  maxGpus(cluster: string | null): number {
     if (!this.#deps.clusters.includes(cluster)) return 0
     return Math.max(0, ...this.#deps.nodes().map(({ gpus }) => gpus?.devices.length ?? 0))
   }
@@ -60,7 +60,7 @@ export class GpuPool {
   /** Returns how many GPUs of a node the work needs. It is 0 if no node has so many, so that the plugin refuses it. */
   requiredGpus({ cluster = null, options }: GpuRequest): number {
     const gpus = options?.gpus ?? 0
-    return gpus > 0 && gpus <= this.most(cluster) ? gpus : 0
+    return gpus > 0 && gpus <= this.maxGpus(cluster) ? gpus : 0
   }
 
   /** Returns the GPUs by node. `placing` is work that has no row yet. Those that the waiting `job` gets count as free. */

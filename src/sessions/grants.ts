@@ -188,7 +188,7 @@ export class Grants {
 }
 
 /** Default limit of waiting jobs; every node keeps them in memory. */
-const WAITING_MOST = 1000
+const MAX_WAITING = 1000
 
 /**
  * Returns the maximum number of running and waiting jobs for these limits. If no job may run, none
@@ -199,7 +199,7 @@ function maxUnfinishedJobs({
   jobsWaiting,
 }: Pick<UserLimits, 'jobs' | 'jobsWaiting'>): number {
   if (jobs === 0) return 0
-  return (jobs ?? 0) + (jobsWaiting ?? WAITING_MOST)
+  return (jobs ?? 0) + (jobsWaiting ?? MAX_WAITING)
 }
 
 /**

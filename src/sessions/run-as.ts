@@ -6,7 +6,7 @@ import type { RunAs } from '../ides/environments/versions.ts'
 
 const LIMIT_MS = 60_000
 /** Maximum number of characters; even the longest list of versions is much shorter. */
-const MOST_PRINTED = 1_048_576
+const MAX_PRINTED = 1_048_576
 
 /** What a script of Atelier is for, and how long it may run. */
 export interface ScriptKind {
@@ -68,7 +68,7 @@ export async function collectPrinted(
   try {
     for await (const text of read(over)) {
       printed += text
-      if (printed.length > MOST_PRINTED) break
+      if (printed.length > MAX_PRINTED) break
     }
     return printed
   } catch (error) {

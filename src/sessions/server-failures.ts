@@ -3,7 +3,7 @@ import type { SessionChanges } from './session-store.ts'
 import type { Session } from './session.ts'
 
 /** How often in a row Atelier starts a session again whose server has failed. The session itself may be the cause. */
-const MOST_RESTARTS = 2
+const MAX_RESTARTS = 2
 /** After a run of this many ms, earlier failures do not count. */
 const STABLE_MS = 24 * 3_600_000
 
@@ -14,7 +14,7 @@ export function afterServerFailure(session: Session, endedAt: Date): SessionChan
   const serverFailures = wasStable ? 1 : before + 1
   // If the server returns after all, its node stops the job of such a row.
   const ended = { desired: 'stopped', location: null, serverFailures } as const
-  if (serverFailures > MOST_RESTARTS) {
+  if (serverFailures > MAX_RESTARTS) {
     const reason = `Its server has failed ${serverFailures} times in a row, last ${node}. The session may be the cause, so it does not start again automatically.`
     return { ...ended, state: 'Failed', reason, stopReason: null }
   }

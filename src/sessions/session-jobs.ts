@@ -46,7 +46,7 @@ const PROBE_TIMEOUT_MS = 2000
 const PROGRAMS_MS = 1000
 const TAIL_BYTES = 32 * 1024
 /** The number of running documents that users see. */
-const MOST_RUNNING = 20
+const MAX_RUNNING = 20
 
 /** A Launcher job of a session. */
 export interface SessionJob {
@@ -241,7 +241,7 @@ export class SessionJobs {
     const found = await this.#request(session, session.location, signal, async (ide, ...asked) =>
       ide.running?.(...asked),
     )
-    return found?.slice(0, MOST_RUNNING).map((path) => path.slice(0, WIDTH)) ?? []
+    return found?.slice(0, MAX_RUNNING).map((path) => path.slice(0, WIDTH)) ?? []
   }
 
   /** True if the IDE holds output that it cannot write; null if it keeps none, undefined if it does not say. */

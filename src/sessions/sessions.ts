@@ -34,7 +34,7 @@ interface SessionsDeps extends RunGrantDeps {
   readonly apps: () => AppTables
   readonly placement: Pick<Placement, 'place' | 'placeOn'>
   /** How long a session can be kept in advance, in ms. */
-  readonly keepAtMost: () => number
+  readonly maxKeepMs: () => number
   readonly reconcile: (id: string) => void
   /** Deletes what a removed session has left in its owner's home directory. */
   readonly removeState?: (session: Session) => Promise<void>
@@ -210,7 +210,7 @@ export class Sessions {
 
   /** Returns the latest time until which a session can be kept. */
   keepUntilAtMost(): Date {
-    return new Date(Date.now() + this.#deps.keepAtMost())
+    return new Date(Date.now() + this.#deps.maxKeepMs())
   }
 
   /**

@@ -4,7 +4,7 @@ import { savesWorkspace, type Session } from './session.ts'
 /** How long a save that has begun may pause, in ms. A file server may need this long to accept the last gigabytes. */
 const PAUSE_MS = 60_000
 /** How long a save may take, in ms. A session is untrusted, and could otherwise report progress forever. */
-const LONGEST_MS = 2 * 3_600_000
+const MAX_MS = 2 * 3_600_000
 
 /** Tells the owner of a stopped session that its variables are gone. */
 export const NOT_SAVED =
@@ -26,7 +26,7 @@ export function withReport(save: Save | undefined, bytes: number, now: number): 
 
 /** True while a session must not be killed, because its save makes progress. */
 export function isSaving(save: Save | undefined, now: number): boolean {
-  return save !== undefined && now - save.grewAt <= PAUSE_MS && now - save.beganAt <= LONGEST_MS
+  return save !== undefined && now - save.grewAt <= PAUSE_MS && now - save.beganAt <= MAX_MS
 }
 
 /** Tells the owner of a stopping session how far its save is. */

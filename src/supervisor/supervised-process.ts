@@ -9,7 +9,7 @@ import { afterRunning } from '../system/running-time.ts'
 import { RELOAD_MESSAGE } from './messages.ts'
 
 const FIRST_BACKOFF_MS = 100
-const LONGEST_BACKOFF_MS = 5000
+const MAX_BACKOFF_MS = 5000
 const STEADY_MS = 10_000
 const LOG_LIMIT_BYTES = 20 * 1024 * 1024
 const STDERR = 2
@@ -89,7 +89,7 @@ export class SupervisedProcess {
         'a process exited; restarting it',
       )
       await delay(backoff, undefined, { signal }).catch(() => undefined)
-      backoff = Math.min(backoff * 2, LONGEST_BACKOFF_MS)
+      backoff = Math.min(backoff * 2, MAX_BACKOFF_MS)
     }
   }
 

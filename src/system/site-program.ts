@@ -3,9 +3,9 @@ import type { Readable } from 'node:stream'
 import { execa } from 'execa'
 import { sendSignal } from './send-signal.ts'
 
-const MOST_OUTPUT = 64 * 1024
+const MAX_OUTPUT = 64 * 1024
 const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
-const LONGEST_SHOWN = 80
+const MAX_SHOWN_LENGTH = 80
 
 interface SiteProgram {
   /** Absolute path of the program. */
@@ -79,7 +79,7 @@ function collect(stream: Readable, tooMuch: () => void): () => string {
   let size = 0
   stream.on('data', (chunk: Buffer) => {
     size += chunk.length
-    if (size > MOST_OUTPUT) tooMuch()
+    if (size > MAX_OUTPUT) tooMuch()
     else chunks.push(chunk)
   })
   return () => Buffer.concat(chunks).toString()
@@ -99,6 +99,6 @@ function killGroup(pid: number | undefined): void {
  * characters.
  */
 export function printable(text: string): string {
-  const shown = text.slice(0, LONGEST_SHOWN).replaceAll(/[^\x20-\x7e]/g, '?')
-  return text.length > LONGEST_SHOWN ? `${shown}...` : shown
+  const shown = text.slice(0, MAX_SHOWN_LENGTH).replaceAll(/[^\x20-\x7e]/g, '?')
+  return text.length > MAX_SHOWN_LENGTH ? `${shown}...` : shown
 }

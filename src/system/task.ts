@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events'
 import type { Log } from '../log.ts'
 
 /** With hints about more subjects than this, one complete run is cheaper. */
-const MOST_SUBJECTS = 32
+const MAX_SUBJECTS = 32
 
 /**
  * A reconciler. It reads the current state itself, so it needs no input and can run at any time and
@@ -64,7 +64,7 @@ export class TaskDriver {
     if (running === undefined) throw new Error(`there is no task ${name}`)
     if (this.#stopping.signal.aborted) return
     const { pending: pending = new Set<string>() } = running
-    const isAll = subject === undefined || pending === 'all' || pending.size >= MOST_SUBJECTS
+    const isAll = subject === undefined || pending === 'all' || pending.size >= MAX_SUBJECTS
     running.pending = isAll ? 'all' : pending.add(subject)
     if (running.active !== undefined) return
     // Marks the task first, because it may hint itself before `#run` returns.

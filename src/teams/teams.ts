@@ -6,8 +6,8 @@ import type { TeamDeps } from './team-parts.ts'
 import { type Member, ownersOf, roleIn, stateOf, type Team, type TeamRole } from './team.ts'
 
 /** The ACLs of a folder must fit into one block of ext4. */
-const MOST_MEMBERS = 100
-const MOST_OWNED = 100
+const MAX_MEMBERS = 100
+const MAX_OWNED = 100
 /** How long a change waits for the folder. Large folders continue in the background. */
 const SETTLE_MS = 10_000
 const POLL_INTERVAL_MS = 100
@@ -51,8 +51,8 @@ export class Teams {
     const { directory, mayCreate, teams } = await this.list(user, false)
     if (directory === null) refuse(NO_TEAMS)
     if (!mayCreate) refuse('You may not create team folders. Ask your administrator.')
-    if (teams.filter(({ role }) => role === 'owner').length >= MOST_OWNED)
-      refuse(`You own ${MOST_OWNED} team folders, which is the maximum.`)
+    if (teams.filter(({ role }) => role === 'owner').length >= MAX_OWNED)
+      refuse(`You own ${MAX_OWNED} team folders, which is the maximum.`)
     const owner = await this.#member(user.name, 'owner')
     if ((await store.list(name)).length > 0) throw new AtelierError('TEAM_EXISTS')
     const operation = user.isAdministrator ? 'adopt' : 'create'
@@ -97,8 +97,8 @@ export class Teams {
     const others = team.members.filter((each) => each.name !== changed)
     if (role === null && others.length === team.members.length)
       throw new AtelierError('BAD_REQUEST', `${who} is not in the list of members.`)
-    if (role !== null && others.length >= MOST_MEMBERS)
-      refuse(`A team has at most ${MOST_MEMBERS} members. Add a group instead.`)
+    if (role !== null && others.length >= MAX_MEMBERS)
+      refuse(`A team has at most ${MAX_MEMBERS} members. Add a group instead.`)
     if (!(await (member ? store.setMember(name, member) : store.removeMember(name, who)))) {
       const subject = changed === user.name ? 'You are' : `${changed} is`
       refuse(`${subject} the only owner. Make another member an owner first.`)

@@ -3,7 +3,7 @@ import Router from '@koa/router'
 import { auditedRequests, auditedTokens } from '../api/admin/audited-requests.ts'
 import { Api } from '../api/api.ts'
 import { controlApp } from '../api/app.ts'
-import { OpenStreams, STREAMS_MOST } from '../api/event-stream.ts'
+import { OpenStreams, MAX_STREAMS } from '../api/event-stream.ts'
 import { jobFor } from '../api/jobs/others-jobs.ts'
 import { atFallbackNode, atHolder, atJobsNode, unreadableBody } from '../api/middleware.ts'
 import { withRoles } from '../api/others.ts'
@@ -74,7 +74,7 @@ function emptyApi({ live, log }: OpenedNode, subjects: Subjects, stopping: Abort
     }),
     audited: auditedRequests({ audit, clientOf }),
     requireTerms: (user) => terms.require(user),
-    openStreams: new OpenStreams({ most: STREAMS_MOST }),
+    openStreams: new OpenStreams({ most: MAX_STREAMS }),
     stopping,
   })
 }

@@ -66,7 +66,7 @@ export class NodeServers {
       }),
       log,
     })
-    this.#bodies = new StalledBodies({ longestMs: headMs })
+    this.#bodies = new StalledBodies({ maxMs: headMs })
     if (pair === undefined || certificate_file === undefined || key_file === undefined) {
       this.server = createHttpServer({ headMs })
     } else {

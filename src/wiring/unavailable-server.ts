@@ -37,7 +37,7 @@ export class UnavailableServer {
   standBy(sockets: readonly InheritedSocket[]): void {
     if (sockets.length === 0) return
     this.#descriptors.push(...sockets.map(({ fd }) => duplicateDescriptor(fd)))
-    this.#timer ??= setTimeout(() => void this.open(), WAIT_TIMES.longestMs).unref()
+    this.#timer ??= setTimeout(() => void this.open(), WAIT_TIMES.maxMs).unref()
   }
 
   /** Starts to respond. Never rejects: the node itself reports unsuitable sockets. */

@@ -14,7 +14,7 @@ import { report } from './report.ts'
 import { check, RULES } from './rules/rules.ts'
 import { runInSandbox, type RunOptions, SCENARIOS } from './sandbox.ts'
 
-const MOST_MINUTES = 120
+const MAX_MINUTES = 120
 const BUILD_RELEASES = join(import.meta.dirname, '../fixtures/releases/build.sh')
 
 const command = new Command('npm run chaos --')
@@ -35,7 +35,7 @@ const options = command
   .option(
     '--minutes <number>',
     'the number of rounds, each of about a minute',
-    upTo(MOST_MINUTES),
+    upTo(MAX_MINUTES),
     5,
   )
   .option('--seed <number>', 'the same seed gives the same faults (default: random)', upTo(2 ** 31))

@@ -57,7 +57,7 @@ export const STORM_MS = 45_000
 
 const FAULTS_PER_STORM = 7
 /** Shorter than the time after which the watchdog of systemd would kill a paused node. */
-const LONGEST_MS = 26_000
+const MAX_MS = 26_000
 /** Below and above the 30 s beyond which a node refuses to start, and a wrong time zone. */
 const CLOCK_SECONDS = [-7200, -90, -20, 20, 90, 7200]
 
@@ -110,7 +110,7 @@ export function faultOf(kind: FaultKind, server: string, random: Random): Fault 
   const isBrief = kind === 'kill-plugin' || (kind.startsWith('kill-') && random.chance(40))
   // An isolated node must stay away for longer than its lease, and a database that is away stops all changes.
   const least = kind === 'isolation' ? 20_000 : 3000
-  const most = kind.endsWith('-postgres') || kind === 'failover' ? 14_000 : LONGEST_MS
+  const most = kind.endsWith('-postgres') || kind === 'failover' ? 14_000 : MAX_MS
   const lasts = isBrief ? 0 : random.between(least, most)
   const fault = { kind, target: server, lasts, after: random.between(0, STORM_MS - lasts - 2000) }
   const others = SERVERS.filter((name) => name !== server)

@@ -17,8 +17,8 @@ import type { RuleFinding } from './rules/rules.ts'
 
 /** How far before a finding its cause is looked for, in ms. */
 const BEFORE_MS = 60_000
-const MOST_EXPLAINED = 8
-const MOST_LINES = 25
+const MAX_EXPLAINED = 8
+const MAX_LINES = 25
 const WIDTH = 400
 const LOG_NOISE = /"(level|time|process|stack)":(\d+|"([^"\\]|\\.)*"),?/g
 
@@ -31,7 +31,7 @@ export function report(
   const logs = findings.length === 0 ? [] : logsIn(directory)
   const explained = findings.flatMap((finding, at) => [
     `FINDING (${finding.rule}) at ${finding.at} ms, ${finding.subject}: ${finding.text}`,
-    ...(at < MOST_EXPLAINED ? explain(finding, history, logs) : []),
+    ...(at < MAX_EXPLAINED ? explain(finding, history, logs) : []),
   ])
   const verdict = `${findings.length} findings. History and logs: ${directory}`
   return `${[...explained, ...summary(history), verdict].join('\n')}\n`
@@ -84,7 +84,7 @@ function explain({ at, subject }: RuleFinding, history: History, logs: readonly 
   const until = (lines: readonly Line[]) =>
     lines
       .filter((line) => line.at <= at + 2000)
-      .slice(-MOST_LINES)
+      .slice(-MAX_LINES)
       .map(({ text }) => `    ${text.slice(0, WIDTH)}`)
   return [
     `  Faults in the minute before, in which the run waited ${seconds(waitedIn(history, span))} s for a processor:`,

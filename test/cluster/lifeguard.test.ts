@@ -3,7 +3,7 @@ import { DEFAULT_TIMING, gossipKey } from '../../cluster/index.ts'
 import { suspicionTimeout } from '../../cluster/timing.ts'
 import { failed, inVirtualTime } from './cluster-of.ts'
 
-const SHORTEST_MS = suspicionTimeout(3, DEFAULT_TIMING)
+const MIN_MS = suspicionTimeout(3, DEFAULT_TIMING)
 
 t.test('a stalled process gets 15 s, and one that has ended does not', async (t) => {
   await inVirtualTime(async (cluster, time, network) => {
@@ -110,7 +110,7 @@ t.test('a suspicion that is due after an own stall waits for the unread refutati
     await time.until(() => cluster.agrees())
     network.loss = 1
     await time.until(() => member.get('n1')?.state === 'suspect')
-    await time.pass(SHORTEST_MS - 50)
+    await time.pass(MIN_MS - 50)
     stall = 9000
     await time.pass(900)
     t.strictSame(failed(member), [])

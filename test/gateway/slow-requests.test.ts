@@ -18,7 +18,7 @@ async function impatient(
   answer: (request: IncomingMessage, response: ServerResponse) => void,
 ) {
   const server = createHttpServer({ headMs: LIMIT_MS })
-  const bodies = new StalledBodies({ longestMs: LIMIT_MS })
+  const bodies = new StalledBodies({ maxMs: LIMIT_MS })
   bodies.start()
   const dataPlane = { handle: () => undefined, upgrade: () => undefined }
   connectPlanes(server, answer, dataPlane, {

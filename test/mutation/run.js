@@ -13,7 +13,7 @@ import { importSource } from '../runner/compile.js'
 const { DECIDING_CODE } = await importSource('test/mutation/deciding-code.ts')
 const { changedLines } = await importSource('test/mutation/changed-lines.ts')
 const { nearTests } = await importSource('test/mutation/near-tests.ts')
-const { hasSurvived, isEnough, LEAST_PERCENT, scoresOf } =
+const { hasSurvived, isEnough, MIN_PERCENT, scoresOf } =
   await importSource('test/mutation/scores.ts')
 
 const texts = new Map(
@@ -74,7 +74,7 @@ for (const { folder, noticed, tried } of scores) {
   const percent = (Math.floor((1000 * noticed) / tried) / 10).toFixed(1)
   say(`${percent.padStart(5)} % ${`${noticed}`.padStart(8)} ${`${tried}`.padStart(8)}  ${folder}`)
 }
-if (!scores.every(isEnough)) refuse(`The tests must notice ${LEAST_PERCENT} % in each folder.`)
+if (!scores.every(isEnough)) refuse(`The tests must notice ${MIN_PERCENT} % in each folder.`)
 
 function sourcesIn(path) {
   const start = relative('.', resolve(path))

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path'
 
 /** The share of the mutants that the quick tests must notice, in each folder. */
-export const LEAST_PERCENT = 90
+export const MIN_PERCENT = 90
 
 /** One defect that Stryker has planted. */
 export interface Mutant {
@@ -31,7 +31,7 @@ export function scoresOf(mutants: readonly Mutant[]): readonly Score[] {
   })
 }
 
-/** Returns whether a folder reaches `LEAST_PERCENT`. */
+/** Returns whether a folder reaches `MIN_PERCENT`. */
 export function isEnough({ noticed, tried }: Score): boolean {
-  return 100 * noticed >= LEAST_PERCENT * tried
+  return 100 * noticed >= MIN_PERCENT * tried
 }

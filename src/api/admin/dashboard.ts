@@ -25,9 +25,9 @@ export interface DashboardDeps {
   readonly nodes: Pick<Nodes, 'listNodes'>
 }
 
-const MOST_USERS = 500
+const MAX_USERS = 500
 const MEMORY_HOLDERS = 5
-const MOST_POINTS = 1500
+const MAX_POINTS = 1500
 const NO_PROBLEMS = { readProblem: null, denyProblem: null }
 const moment = z.iso.datetime({ offset: true }).transform((text) => new Date(text))
 
@@ -86,7 +86,7 @@ export function dashboardRoutes(api: Api, deps: DashboardDeps & GpuHolders): voi
   api.add('admin', getDashboard, async () => {
     const [totals, users, holders, known, capacity] = await Promise.all([
       unfinished.totals(),
-      unfinished.users(MOST_USERS),
+      unfinished.users(MAX_USERS),
       unfinished.users(MEMORY_HOLDERS, 'memoryBytes'),
       nodes.listNodes(),
       unfinished.capacity(externalClusters.names),
@@ -123,8 +123,8 @@ export function dashboardRoutes(api: Api, deps: DashboardDeps & GpuHolders): voi
 
   api.add('admin', getSeries, async ({ query: { from, to, step } }) => {
     if (to <= from) throw new AtelierError('BAD_REQUEST', 'to: must be later than from.')
-    if (to.getTime() - from.getTime() > MOST_POINTS * step * 1000) {
-      const message = `step: too small for this time range; the maximum is ${MOST_POINTS} points.`
+    if (to.getTime() - from.getTime() > MAX_POINTS * step * 1000) {
+      const message = `step: too small for this time range; the maximum is ${MAX_POINTS} points.`
       throw new AtelierError('BAD_REQUEST', message)
     }
     const found = await samples.between(from, to, step)

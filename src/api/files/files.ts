@@ -20,7 +20,7 @@ export interface FileDeps {
   readonly fileServers: Pick<FileServers, 'request' | 'open'>
 }
 
-const MOST_ENTRIES = 2000
+const MAX_ENTRIES = 2000
 
 const yesOrNo = z.enum(['true', 'false'])
 
@@ -32,7 +32,7 @@ const listFiles = {
   query: {
     path: filePath.optional().describe('Default: your home directory.'),
     offset: queryInteger(0, 999_999_999, 0).describe('The first entry, counted from 0.'),
-    limit: queryInteger(1, MOST_ENTRIES, MOST_ENTRIES).describe('The number of entries.'),
+    limit: queryInteger(1, MAX_ENTRIES, MAX_ENTRIES).describe('The number of entries.'),
     sort: z.enum(['name', 'size', 'modifiedAt']).default('name'),
     descending: yesOrNo.default('false'),
     hidden: yesOrNo.default('true').describe('Whether to list names that begin with a dot.'),

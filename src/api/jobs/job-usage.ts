@@ -4,7 +4,7 @@ import { readUsage } from '../../jobs/output/usage-writer.ts'
 import type { Api } from '../api.ts'
 import { OUTPUT_ERRORS, type JobOutputAccess } from './job-access.ts'
 
-const SAMPLES_MOST = 500
+const MAX_SAMPLES = 500
 
 const readJobUsage = {
   id: 'readJobUsage',
@@ -33,7 +33,7 @@ const readJobUsage = {
 /** `GET /jobs/{id}/usage`: the resource use of a job over time. */
 export function jobUsageRoutes(api: Api, { jobFiles }: JobOutputAccess): void {
   api.add('read', readJobUsage, async ({ params: { id } }) => {
-    const samples = thinned(await readUsage(jobFiles(id)), SAMPLES_MOST)
+    const samples = thinned(await readUsage(jobFiles(id)), MAX_SAMPLES)
     const reported = samples.map(({ at, cpuPercent, memoryBytes }) => ({
       at: new Date(at).toISOString(),
       cpuPercent,

@@ -11,7 +11,7 @@ import {
 } from './project.ts'
 import { END_MARK, JUPYTER_MARK, PROJECT_MARK, UNSAVED_MARK } from './projects-script.ts'
 
-const MOST = 100
+const MAX_PROJECTS = 100
 
 const recents = z.object({
   data: z.object({
@@ -46,7 +46,11 @@ export function parseProjects(printed: string, home: string): FoundProjects {
   const unsavedNotebooks = lines
     .flatMap((line) => unsavedNotebookOf(line, home))
     .toSorted((a, b) => b.keptAt.getTime() - a.keptAt.getTime())
-  return { projects: projects.slice(0, MOST), unsavedNotebooks, complete: lines.includes(END_MARK) }
+  return {
+    projects: projects.slice(0, MAX_PROJECTS),
+    unsavedNotebooks,
+    complete: lines.includes(END_MARK),
+  }
 }
 
 function unsavedNotebookOf(line: string, home: string): readonly UnsavedNotebook[] {

@@ -84,7 +84,7 @@ export interface ClusterChoiceDeps {
   readonly userLimits: Pick<Limits, 'of'>
   readonly profiles: Pick<Profiles, 'list'>
   readonly externalClusters: Pick<ExternalClusters, 'has' | 'isShared' | 'closed'>
-  readonly gpuPool: Pick<GpuPool, 'most' | 'supply'>
+  readonly gpuPool: Pick<GpuPool, 'maxGpus' | 'supply'>
 }
 
 /**
@@ -111,7 +111,7 @@ export async function clustersFor(
     // If one plugin does not respond, users can still choose other clusters.
     const info = await (state === 'Available' ? own.clusterInfo(name) : undefined)?.catch(NO_INFO)
     const isExternal = externalClusters.isShared(name)
-    const mostGpus = gpuPool.most(name)
+    const mostGpus = gpuPool.maxGpus(name)
     const nodeGpus = mostGpus === 0 ? undefined : { supply: gpuPool.supply(), most: mostGpus }
     const cluster = { name, isDefault, isExternal, nodeGpus }
     return clusterChoice(cluster, info && withOffers(info), limits, offered)

@@ -65,7 +65,7 @@ export const NO_OUTLOOK: Outlook = {
 const FRESH_MS = 2000
 const WAIT_MS = 1000
 /** How many unlisted jobs one read asks for, because each may cost a request to the batch system. */
-const MOST_UNLISTED = 20
+const MAX_UNLISTED = 20
 /** The states of sessions and jobs that may wait in their cluster. */
 const WAITING = ['Starting', 'Pending']
 const UNFINISHED = ['Pending', 'Running', 'Suspended'] as const
@@ -144,7 +144,7 @@ export class ClusterOutlook {
     const unlisted = work
       .flatMap(({ cluster: own, jobId }) => (own === cluster && jobId !== null ? [jobId] : []))
       .filter((id) => !listed.has(id))
-      .slice(0, MOST_UNLISTED)
+      .slice(0, MAX_UNLISTED)
     const others = await Promise.all(
       unlisted.map((id) => this.#deps.launcher.get(id).catch(() => undefined)),
     )

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { bodyParser } from '@koa/bodyparser'
 import type { Context, Middleware } from 'koa'
 import { z } from 'zod'
-import { MOST_RESPONSE_BYTES, TOO_LARGE } from '../../auth/saml/response.ts'
+import { MAX_RESPONSE_BYTES, TOO_LARGE } from '../../auth/saml/response.ts'
 import type { PageDeps } from '../pages.ts'
 import type { SignInWays } from './sign-in-ways.ts'
 
@@ -13,7 +13,7 @@ export type SamlReturn =
   | { readonly problem: string }
 
 // A form encodes some characters of base64 as three.
-const readForm = bodyParser({ enableTypes: ['form'], formLimit: `${1.25 * MOST_RESPONSE_BYTES}b` })
+const readForm = bodyParser({ enableTypes: ['form'], formLimit: `${1.25 * MAX_RESPONSE_BYTES}b` })
 
 const form = z.object({
   SAMLResponse: z.string().transform((text) => text.replaceAll(/\s/g, '')),
@@ -47,7 +47,7 @@ async function returnIn(ctx: Context): Promise<SamlReturn> {
   try {
     await readForm(ctx, async () => undefined)
     const { SAMLResponse: response, RelayState: state } = form.parse(ctx.request.body)
-    return response.length > MOST_RESPONSE_BYTES ? { problem: TOO_LARGE } : { state, response }
+    return response.length > MAX_RESPONSE_BYTES ? { problem: TOO_LARGE } : { state, response }
   } catch (error) {
     if (error instanceof Error && 'status' in error && error.status === 413) {
       return { problem: TOO_LARGE }

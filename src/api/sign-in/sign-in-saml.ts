@@ -3,7 +3,7 @@ import type { Context } from 'koa'
 import { z } from 'zod'
 import { reasonOf } from '../../auth/openid/failures.ts'
 import { METADATA_PATH } from '../../auth/saml/own-side.ts'
-import { EXPIRED, MOST_RESPONSE_BYTES } from '../../auth/saml/response.ts'
+import { EXPIRED, MAX_RESPONSE_BYTES } from '../../auth/saml/response.ts'
 import type { SamlSignIn } from '../../auth/saml/saml-sign-in.ts'
 import type { SignIns } from '../../auth/sign-ins.ts'
 import { AtelierError } from '../../errors.ts'
@@ -54,7 +54,7 @@ const finish = {
 // A response with hundreds of groups is larger than the bodies of other operations may be.
 const readJson = bodyParser({
   enableTypes: ['json'],
-  jsonLimit: `${MOST_RESPONSE_BYTES + 1024}b`,
+  jsonLimit: `${MAX_RESPONSE_BYTES + 1024}b`,
   onError: unreadableBody,
 })
 const finishBody = z.strictObject({ state: z.string(), response: z.string() })

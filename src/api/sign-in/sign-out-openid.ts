@@ -10,7 +10,7 @@ import { addressOf, type OpenIdDeps, SIGN_OUT_PATH } from './sign-in-openid.ts'
 import { PROVIDER_SIGN_OUT } from './sign-in-ways.ts'
 
 /** nginx refuses a response whose headers exceed 4 kB, and an ID token with hundreds of groups is longer. */
-const MOST_LOCATION = 3000
+const MAX_LOCATION_LENGTH = 3000
 const SUBMIT = 'document.forms[0].submit()'
 const FORM_POLICY = `default-src 'none'; script-src 'sha256-${createHash('sha256').update(SUBMIT).digest('base64')}'; frame-ancestors 'none'`
 
@@ -60,7 +60,7 @@ export function openIdSignOutRoutes(api: Api, deps: OpenIdDeps): void {
     const secure = isSecure(ctx.req)
     const page = await openIdSignOut.page(ctx.req.headers, addressOf(ctx, secure))
     ctx.append('Set-Cookie', openIdSignOut.clear({ secure, path: SIGN_OUT_PATH }))
-    if (page.length <= MOST_LOCATION) return { status: 302, headers: { Location: page } }
+    if (page.length <= MAX_LOCATION_LENGTH) return { status: 302, headers: { Location: page } }
     ctx.set('Content-Security-Policy', FORM_POLICY)
     return { status: 200, text: { type: 'text/html', content: formFor(new URL(page)) } }
   })

@@ -10,7 +10,7 @@ import { claimsOf, serviceOf } from './plain-claims.ts'
 import { beginAuthorization, codeGrant, type OAuthTokens, requestTokens } from './oauth-client.ts'
 
 const ANSWER_MS = 10_000
-const MOST_PAGES = 40
+const MAX_PAGES = 40
 
 /** The service's refusal of an access token. */
 class Unauthorized extends Error {}
@@ -114,7 +114,7 @@ export class PlainProvider implements Provider {
     }
     const list = async (path: string) => {
       const items: unknown[] = []
-      for (let page = 1; hasOrganisations && page <= MOST_PAGES; page++) {
+      for (let page = 1; hasOrganisations && page <= MAX_PAGES; page++) {
         const url = `${user}/${path}?page=${page}&per_page=100&limit=100`
         const more = z.array(z.unknown()).parse(await read(url))
         if (more.length === 0) break

@@ -8,7 +8,7 @@ import { cookieAttributes } from '../credentials.ts'
 /** How long users have to sign in at the identity provider. */
 export const ATTEMPT_SECONDS = 3600
 /** The number of tabs that can sign in at the same time. Headers have a limited size. */
-const MOST = 10
+const MAX_ATTEMPTS = 10
 const STATE = /^[\w-]{16,128}$/
 
 /** A sign-in at an identity provider that has not ended yet. */
@@ -76,7 +76,7 @@ export class AttemptCookies<Attempt extends { readonly state: string } = SignInA
     const start = this.#nameOf('', secure)
     // Browsers send the oldest cookie first (RFC 6265, 5.4).
     const stored = Object.keys(parse(headers.cookie ?? '')).filter((name) => name.startsWith(start))
-    const surplus = stored.slice(0, Math.max(0, stored.length + 1 - MOST))
+    const surplus = stored.slice(0, Math.max(0, stored.length + 1 - MAX_ATTEMPTS))
     return [
       ...surplus.map((name) => serialize(name, '', cookieAttributes(secure, 0))),
       serialize(this.#nameOf(state, secure), sealed, cookieAttributes(secure, ATTEMPT_SECONDS)),

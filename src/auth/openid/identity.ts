@@ -3,7 +3,7 @@ import { AtelierError } from '../../errors.ts'
 import type { Log } from '../../log.ts'
 import { MAIL_ADDRESS } from '../../system/formats/mail-address.ts'
 
-const MOST_GROUPS = 2000
+const MAX_GROUPS = 2000
 /** Letters and digits of any script, because directories have them, and few other characters. Digits alone are a uid. */
 const ACCOUNT_NAME = /^(?!\d+$)[\p{L}\p{N}_][\p{L}\p{N}_.@+-]{0,255}$/u
 // As `limits."@GROUP"` accepts them.
@@ -78,7 +78,7 @@ export function identityWith(
   const email = textOf(sent.email, MAIL_ADDRESS)
   return {
     user,
-    groups: [...groups].slice(0, MOST_GROUPS),
+    groups: [...groups].slice(0, MAX_GROUPS),
     uid: idOf(sent.uid),
     gid: idOf(sent.gid),
     home: textOf(sent.home, HOME) ?? null,

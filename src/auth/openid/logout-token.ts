@@ -5,7 +5,7 @@ import { fetchFromProvider } from './provider-fetch.ts'
 
 const EVENT = 'http://schemas.openid.net/event/backchannel-logout'
 /** Limits how long a copy of a token can sign the user out again. */
-const MOST_AGE = '5 minutes'
+const MAX_AGE = '5 minutes'
 
 /** The sign-ins that a provider has ended: those of one session there, or else all of a subject. */
 export interface ProviderLogout {
@@ -30,7 +30,7 @@ export class LogoutTokens {
       })
       this.#known = { uri, keys }
     }
-    const options = { ...expected, issuer, maxTokenAge: MOST_AGE }
+    const options = { ...expected, issuer, maxTokenAge: MAX_AGE }
     const { payload } = await jwtVerify(token, this.#known.keys, options).catch(
       (error: unknown) => {
         const isInvalid = error instanceof errors.JOSEError && error.code !== 'ERR_JWKS_TIMEOUT'

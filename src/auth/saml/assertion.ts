@@ -22,7 +22,7 @@ export const PERSISTENT = 'urn:oasis:names:tc:SAML:2.0:nameid-format:persistent'
 const TRANSIENT = 'urn:oasis:names:tc:SAML:2.0:nameid-format:transient'
 /** In the configuration, this name stands for the NameID instead of an attribute. */
 const NAME_ID = 'NameID'
-const MOST_SUBJECT = 1024
+const MAX_SUBJECT_LENGTH = 1024
 /** Entra ID sends this attribute instead of the groups if there are too many. */
 const GROUPS_ELSEWHERE = 'http://schemas.microsoft.com/claims/groups.link'
 
@@ -78,7 +78,7 @@ function subjectIn(assertion: XmlElement, attribute: string | undefined): string
     )
   }
   const subject = onlyValue(assertion, attribute ?? NAME_ID, 'auth.saml_subject_attribute')
-  if (subject.length <= MOST_SUBJECT && !/\p{Cc}/u.test(subject)) return subject
+  if (subject.length <= MAX_SUBJECT_LENGTH && !/\p{Cc}/u.test(subject)) return subject
   throw refused(
     'Your identity provider sent an id that is too long or has control characters. Ask your administrator to change auth.saml_subject_attribute.',
   )

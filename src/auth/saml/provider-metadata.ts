@@ -9,7 +9,7 @@ import { attributeOf, elementsAt, parseXml, textOf, type XmlElement } from './xm
 
 const TIMEOUT_MS = 10_000
 /** The metadata of one provider has some 10 kB. That of a whole federation has many MB. */
-const MOST_BYTES = 1_000_000
+const MAX_BYTES = 1_000_000
 const REDIRECT_BINDING = 'urn:oasis:names:tc:SAML:2.0:bindings:HTTP-Redirect'
 
 /** What an identity provider publishes about itself. */
@@ -64,7 +64,7 @@ async function fromUrl(url: string): Promise<string> {
   let bytes = 0
   for await (const chunk of body as AsyncIterable<Uint8Array>) {
     bytes += chunk.length
-    if (bytes > MOST_BYTES) {
+    if (bytes > MAX_BYTES) {
       throw new Misconfigured(`${url} has more than 1 MB. Use the metadata of one provider.`)
     }
     chunks.push(chunk)

@@ -5,9 +5,9 @@ import type { ProviderMetadata } from './provider-metadata.ts'
 import { attributeOf, elementsAt, type XmlElement } from './xml.ts'
 
 /** The size of the largest response, in base64. */
-export const MOST_RESPONSE_BYTES = 512 * 1024
+export const MAX_RESPONSE_BYTES = 512 * 1024
 /** The time for checking a signature grows faster than the number of elements and their attributes. */
-const MOST_NODES = 6000
+const MAX_NODES = 6000
 /** By how much the clocks of the provider and of this server may differ. */
 const CLOCK_TOLERANCE_MS = 60_000
 const BEARER = 'urn:oasis:names:tc:SAML:2.0:cm:bearer'
@@ -41,7 +41,7 @@ export async function verifyResponse(
 ): Promise<XmlElement> {
   const text = Buffer.from(response, 'base64').toString()
   const nodes = text.match(/<[^/]|=\s*["']/g)?.length ?? 0
-  if (response.length > MOST_RESPONSE_BYTES || nodes > MOST_NODES) throw failed(TOO_LARGE)
+  if (response.length > MAX_RESPONSE_BYTES || nodes > MAX_NODES) throw failed(TOO_LARGE)
   if (/<!DOCTYPE/i.test(text)) throw unreadable('The response has a document type.')
   const { SAML, SamlStatusError, ValidateInResponseTo } = await import('./libraries.ts')
   const saml = new SAML({

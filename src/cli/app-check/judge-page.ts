@@ -22,9 +22,9 @@ export interface Verdict {
   readonly webSocket?: string | undefined
 }
 
-const MOST_REDIRECTS = 10
-const MOST_FILES = 200
-const MOST_LINKS = 20
+const MAX_REDIRECTS = 10
+const MAX_FILES = 200
+const MAX_LINKS = 20
 const LOOPBACK = /^(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1\])$/
 
 const ADDRESS = 'Give the app its public address, $ATELIER_ORIGIN$ATELIER_BASE_PATH.'
@@ -50,7 +50,7 @@ export async function judgePage(
   /** Follows redirects. There is no answer if they leave the session or never end. */
   const follow = async (
     at: URL,
-    left = MOST_REDIRECTS,
+    left = MAX_REDIRECTS,
   ): Promise<{ at: URL; answer?: PageResponse }> => {
     if (left === 0 || !isInside(at)) return { at }
     const answer = await visitor.get(at.pathname + at.search)
@@ -86,13 +86,13 @@ export async function judgePage(
   const root = roots.find((url) => isOurs(url) && !isInside(url))
   const webSocket = namedSocket?.replace(/^\//, '') ?? webSocketOf(answer.text)
   const problems = [
-    await firstProblem(files.filter(isOurs).slice(0, MOST_FILES), judgeFile),
+    await firstProblem(files.filter(isOurs).slice(0, MAX_FILES), judgeFile),
     root && `Its scripts send their requests out of the session, to ${root.href}. ${ADDRESS}`,
     webSocket === undefined
       ? undefined
       : await judgeWebSocket(visitor, new URL(`./${webSocket}`, home)),
     // Last, because a link may sign out of the app.
-    await firstProblem(links.filter(isOurs).slice(0, MOST_LINKS), judgeLink),
+    await firstProblem(links.filter(isOurs).slice(0, MAX_LINKS), judgeLink),
   ]
   return { problems: problems.filter((problem) => problem !== undefined), webSocket }
 }

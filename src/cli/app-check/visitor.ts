@@ -10,7 +10,7 @@ import { CommandFailure } from '../failure.ts'
 import type { Visitor } from './judge-page.ts'
 
 const ANSWER_MS = 60_000
-const MOST_CHARACTERS = 8_000_000
+const MAX_CHARACTERS = 8_000_000
 
 /**
  * Signs in at this server's node as a browser at `routing.public_url` would. The requests carry that name, but skip DNS
@@ -82,7 +82,7 @@ async function pageOf(answer: IncomingMessage): Promise<string> {
   let text = ''
   for await (const piece of answer.setEncoding('utf8')) {
     text += String(piece)
-    if (text.length > MOST_CHARACTERS) break
+    if (text.length > MAX_CHARACTERS) break
   }
   return text
 }

@@ -12,7 +12,7 @@ import { print } from '../print.ts'
 import { startContext } from '../services/start-context.ts'
 import { lostSecretLines } from '../restore-texts.ts'
 
-const MOST_NODES = 9
+const MAX_NODES = 9
 
 type Options = ConfigOptions & JsonOption
 type ResetOptions = Options & { readonly yes?: boolean; readonly oldKeyFile?: string }
@@ -28,7 +28,7 @@ export function clusterCommand(context: CliContext): Command {
     ],
   })
     .addOption(
-      new Option('--nodes <n>', `number of nodes, 1 to ${MOST_NODES}`)
+      new Option('--nodes <n>', `number of nodes, 1 to ${MAX_NODES}`)
         .default(3)
         .argParser((text) => nodeCount(text)),
     )
@@ -65,7 +65,7 @@ export function clusterCommand(context: CliContext): Command {
 
 function nodeCount(text: string): number {
   if (/^[1-9]$/.test(text)) return Number(text)
-  throw new InvalidArgumentError(`Use a number from 1 to ${MOST_NODES}.`)
+  throw new InvalidArgumentError(`Use a number from 1 to ${MAX_NODES}.`)
 }
 
 /** Returns the configuration with its own data directory, below that of `atelier start`, unless the command line sets one. */

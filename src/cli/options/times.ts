@@ -3,7 +3,7 @@ import { InvalidArgumentError } from 'commander'
 const UNIT_MS = { m: 60_000, h: 3_600_000, d: 86_400_000 } as const
 const DURATION = /^(\d+(?:\.\d+)?)([mhd])$/
 const SECONDS_UNTIL_MS = 120_000
-const LIFETIME_MOST_DAYS = 3650
+const MAX_LIFETIME_DAYS = 3650
 const WEEKDAYS = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday']
 const CLOCK = /^([01]?\d|2[0-3]):([0-5]\d)$/
 const DATE_TIME = /^(\d{4}-\d\d-\d\d)[T ]\d\d:\d\d/
@@ -87,7 +87,7 @@ export function readLifetime(text: string): number | null | undefined {
   if (text === 'never') return null
   const digits = /^(\d{1,4})d$/.exec(text)?.[1]
   const days = Number(digits ?? 0)
-  return days >= 1 && days <= LIFETIME_MOST_DAYS ? days : undefined
+  return days >= 1 && days <= MAX_LIFETIME_DAYS ? days : undefined
 }
 
 /** Formats the time until an event in its largest unit, rounded down: `12m`, `3h`, `2d`. */

@@ -7,7 +7,7 @@ import { sendSignal } from '../../system/send-signal.ts'
 
 const CHECK_MS = 500
 /** systemd forces a shutdown after 30 minutes, and the other sessions and jobs need their time too. */
-const LONGEST_MS = 20 * 60_000
+const MAX_MS = 20 * 60_000
 
 /**
  * Stops the sessions of RStudio in the cgroups of a systemd unit, and waits while their R makes progress with its save.
@@ -25,7 +25,7 @@ export async function stopRstudio(
   for (const { pid, cgroups } of all) if (jobs.has(cgroups)) sendSignal(pid, 'SIGTERM')
   const beganAt = performance.now()
   let saves = rs.map((r) => ({ ...r, save: { bytes: 0, beganAt, grewAt: beganAt } }))
-  while (saves.length > 0 && performance.now() - beganAt < LONGEST_MS) {
+  while (saves.length > 0 && performance.now() - beganAt < MAX_MS) {
     onWait(saves.length)
     await delay(CHECK_MS)
     const now = performance.now()

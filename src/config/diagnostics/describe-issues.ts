@@ -6,7 +6,7 @@ import { nearest } from './nearest.ts'
 import type { Mistake } from '../secret-files.ts'
 import { isTable } from '../settings.ts'
 
-const LONGEST_VALUE = 60
+const MAX_VALUE_LENGTH = 60
 
 /** Describes what the schema found wrong and what would be right, without the values of secrets. */
 export function describeIssues(issues: readonly z.core.$ZodIssue[], raw: unknown): Mistake[] {
@@ -121,5 +121,5 @@ function valueAt(raw: unknown, path: TomlPath): unknown {
 
 function shown(value: unknown): string {
   const text = typeof value === 'bigint' ? String(value) : JSON.stringify(value)
-  return text.length > LONGEST_VALUE ? `${text.slice(0, LONGEST_VALUE)}…` : text
+  return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text
 }

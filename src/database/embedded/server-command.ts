@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer'
 
 /** Maximum path length of a unix socket in bytes: `sun_path` of unix(7) without its final NUL. */
-const LONGEST_SOCKET_PATH = 107
+const MAX_SOCKET_PATH_BYTES = 107
 
 /** Settings for a small server that only one machine uses. */
 const SETTINGS = {
@@ -32,7 +32,7 @@ export function serverCommand(postgres: string, data: string, socket: string): r
 /** Throws an Error if the path of a unix socket in `directory` would be too long. */
 export function assertSocketFits(directory: string): void {
   const length = Buffer.byteLength(`${directory}/.s.PGSQL.${SETTINGS.port}`)
-  if (length >= LONGEST_SOCKET_PATH) {
+  if (length >= MAX_SOCKET_PATH_BYTES) {
     throw new Error(
       `The path of the database socket below ${directory} has ${length} bytes, which is too long for a unix socket. ` +
         'Choose a shorter data.directory, or set database.url.',

@@ -2,7 +2,7 @@ import { isIP } from 'node:net'
 import { AtelierError } from '../../errors.ts'
 import { isPublicAddress } from './public-address.ts'
 
-const LONGEST = 2000
+const MAX_LENGTH = 2000
 
 /**
  * Returns what is wrong with a webhook URL; undefined if it is valid. `hosts` are the hosts, with
@@ -10,7 +10,7 @@ const LONGEST = 2000
  * plain http. Host names are resolved and checked again for each request.
  */
 export function webhookProblem(text: string, hosts: readonly string[]): string | undefined {
-  if (text.length > LONGEST) return `is longer than ${LONGEST} characters`
+  if (text.length > MAX_LENGTH) return `is longer than ${MAX_LENGTH} characters`
   if (!URL.canParse(text)) return 'must be a URL, such as https://hooks.example.org/atelier'
   const url = new URL(text)
   const { protocol, username, password, hash } = url

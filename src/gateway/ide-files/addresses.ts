@@ -32,7 +32,7 @@ export interface FileAddress {
 const FILE =
   /^(?:(\/s\/~[0-9a-f]{24})(?:\.([1-9]))?|\/ide-files)\/([0-9a-f]{24})\/([^?#]+)(\?[^#]*)?$/
 /** Browsers follow at most 20 redirects. */
-const MOST_SESSIONS = 10
+const MAX_SESSIONS = 10
 
 /** Parses the address of a file; undefined for other addresses. */
 export function parseFileAddress(url: string): FileAddress | undefined {
@@ -84,6 +84,6 @@ export function sourceSessions(
         Number(b.id === ofPage) - Number(a.id === ofPage) ||
         b.stateAt.getTime() - a.stateAt.getTime(),
     )
-    .slice(0, MOST_SESSIONS)
+    .slice(0, MAX_SESSIONS)
     .map(({ id }) => id)
 }

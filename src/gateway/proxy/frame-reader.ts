@@ -1,5 +1,5 @@
 const MASK_BYTES = 4
-const LONGEST_HEADER = 14
+const MAX_HEADER_BYTES = 14
 const MASKED = 0x80
 const COMPRESSED = 0x40
 const OPCODE = 0xf
@@ -60,7 +60,7 @@ export class FrameReader {
   /** Returns the number of bytes that it has read. */
   #takeHeader(chunk: Buffer, at: number): number {
     const cut = this.#cutHeader
-    const bytes = cut ? Buffer.concat([cut, chunk.subarray(at, at + LONGEST_HEADER)]) : chunk
+    const bytes = cut ? Buffer.concat([cut, chunk.subarray(at, at + MAX_HEADER_BYTES)]) : chunk
     const from = cut ? 0 : at
     const size = headerSize(bytes[from + 1] ?? 0)
     if (from + size > bytes.length) {

@@ -2,7 +2,7 @@ import type { AppField } from '../../config/tables/apps-table.ts'
 
 export type FieldValues = Readonly<Record<string, string>>
 
-const LONGEST = 1000
+const MAX_LENGTH = 1000
 const NUMBER = /^-?\d+(?:\.\d+)?$/
 
 /** Returns a value for each field, which is its default or empty if none is given, and what is wrong by field. */
@@ -32,7 +32,7 @@ function defaultOf(field: AppField): string {
 
 function problemOf(field: AppField, value: string): string | undefined {
   if (value === '' && field.type !== 'choice') return field.required ? 'needs a value' : undefined
-  if (value.length > LONGEST) return `must have at most ${LONGEST} characters`
+  if (value.length > MAX_LENGTH) return `must have at most ${MAX_LENGTH} characters`
   if (/[\p{Cc}\p{Cs}]/u.test(value)) return 'must not contain control characters'
   switch (field.type) {
     case 'choice':

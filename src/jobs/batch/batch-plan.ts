@@ -9,7 +9,7 @@ import { digestOf, readDirectives } from './directives.ts'
 import type { JobBatch, OwnChoices } from './job-batch.ts'
 import { exported, type Judged, judgeDirectives, reported } from './judge-directives.ts'
 
-const NAME_MOST = 100
+const MAX_NAME_LENGTH = 100
 
 export type ScriptRequest = Pick<JobRequest, 'environment'> &
   OwnChoices & { readonly script: string }
@@ -63,7 +63,7 @@ export function planOnSlurm(
     nodes,
     changes: {
       ...resources,
-      name: Array.from(valueOf('job-name')).slice(0, NAME_MOST).join('') || name,
+      name: Array.from(valueOf('job-name')).slice(0, MAX_NAME_LENGTH).join('') || name,
       workingDirectory: valueOf('chdir')
         ? resolve(submitDirectory, valueOf('chdir'))
         : workingDirectory,

@@ -9,8 +9,8 @@ import {
 
 /** How much of a script is read, in bytes. */
 export const HEAD_BYTES = 262_144
-const DIRECTIVES_MOST = 100
-const LENGTH_MOST = 1000
+const MAX_DIRECTIVES = 100
+const MAX_LENGTH = 1000
 const PREFIX = '#SBATCH'
 
 /** One option in the `#SBATCH` lines of a script, or a line or word that sbatch would not take. */
@@ -95,7 +95,7 @@ function optionsIn(all: readonly Word[]): Directive[] {
     else if (/^--\w/.test(word.text)) found.push(longOption(word, words))
     else if (/^-\w/.test(word.text)) found.push(shortOption(word, words))
     else found.push(other(word, 'This is no option. Put values that contain spaces in quotes.'))
-    if (found.length > DIRECTIVES_MOST) break
+    if (found.length > MAX_DIRECTIVES) break
   }
   return found
 }
@@ -141,8 +141,8 @@ function directive(
   value: string | undefined,
 ): Directive {
   const text = value === undefined ? `--${name}` : `--${name}=${value}`
-  if (text.length > LENGTH_MOST || /[\p{Cc}\uFFFD]/u.test(text)) {
-    return other({ line, text }, `It must be UTF-8 text of at most ${LENGTH_MOST} characters.`)
+  if (text.length > MAX_LENGTH || /[\p{Cc}\uFFFD]/u.test(text)) {
+    return other({ line, text }, `It must be UTF-8 text of at most ${MAX_LENGTH} characters.`)
   }
   return {
     line,
@@ -162,9 +162,9 @@ function other({ line, text }: Word, reason: string, treatment: Treatment = 'ref
 /** Keeps the list short. Only lines that do not count may be left out. */
 function limited(directives: readonly Directive[]): readonly Directive[] {
   const isIdle = ({ name, treatment }: Directive) => name === '' && treatment === 'ignored'
-  const surplus = new Set(directives.filter(isIdle).slice(DIRECTIVES_MOST))
+  const surplus = new Set(directives.filter(isIdle).slice(MAX_DIRECTIVES))
   const kept = directives.filter((each) => !surplus.has(each))
-  const excess = kept.filter((each) => !isIdle(each))[DIRECTIVES_MOST]
+  const excess = kept.filter((each) => !isIdle(each))[MAX_DIRECTIVES]
   if (excess === undefined) return kept
-  return [other(excess, `A script can have at most ${DIRECTIVES_MOST} options.`)]
+  return [other(excess, `A script can have at most ${MAX_DIRECTIVES} options.`)]
 }

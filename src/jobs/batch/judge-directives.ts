@@ -1,5 +1,5 @@
 import { clusterOptions } from '../../launcher/cluster-options.ts'
-import { parseArray, TASKS_MOST } from '../../launcher/job-array.ts'
+import { parseArray, MAX_TASKS } from '../../launcher/job-array.ts'
 import type { ResourceOptions } from '../../sessions/resource-options.ts'
 import { amountProblem, GPU_OPTIONS, isGpu, MEMORY_OPTIONS } from './amounts.ts'
 import type { Directive } from './directives.ts'
@@ -104,7 +104,7 @@ function problemOf(directive: Directive): string | undefined {
     return 'Its value must have at most 200 characters, and must not begin with -.'
   }
   if (name === 'array' && parseArray(value) === undefined) {
-    return `Name at most ${TASKS_MOST} tasks, as in 1-100, 1,4,9, 0-20:5 or 1-100%10.`
+    return `Name at most ${MAX_TASKS} tasks, as in 1-100, 1,4,9, 0-20:5 or 1-100%10.`
   }
   if (name === 'open-mode' && !/^[at]/i.test(value)) return 'Use append or truncate.'
   if (name !== 'export') return undefined

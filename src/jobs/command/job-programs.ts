@@ -7,7 +7,7 @@ import type { WorkbenchJob } from '../workbench-job.ts'
 // other connection to the node. All jobs of a day share a file, because file servers limit the number of files.
 
 /** How much of a day's file is read, from its end: enough for a job every five seconds. */
-const MOST_BYTES = 4 * 1_048_576
+const MAX_BYTES = 4 * 1_048_576
 
 export interface JobProgramsDeps {
   readonly homeOf: (user: string) => Promise<string>
@@ -35,7 +35,7 @@ export async function readJobPrograms(
   { homeOf, fileServers }: JobProgramsDeps,
 ): Promise<readonly UsedProgram[]> {
   if (submittedAt === null || kind === 'command') return []
-  const ask = { path: programsFile(await homeOf(user), createdAt), range: `bytes=-${MOST_BYTES}` }
+  const ask = { path: programsFile(await homeOf(user), createdAt), range: `bytes=-${MAX_BYTES}` }
   const chunks: Buffer[] = []
   let size = 0
   try {
@@ -44,7 +44,7 @@ export async function readJobPrograms(
     ).body) {
       chunks.push(chunk)
       size += chunk.length
-      if (size > MOST_BYTES) break
+      if (size > MAX_BYTES) break
     }
   } catch (error) {
     if (asAtelierError(error).code === 'LAUNCHER_UNAVAILABLE') throw error

@@ -1,4 +1,4 @@
-import { LONGEST_LINE } from './line-cutter.ts'
+import { MAX_LINE_BYTES } from './line-cutter.ts'
 import { NO_BYTES, type OutputStreamName, type StreamBytes } from './output-streams.ts'
 
 const LINE_END = 10
@@ -28,7 +28,7 @@ export class BufferedLines {
     this.#held.delete(stream)
     const begin = all.lastIndexOf(LINE_END) + 1
     const isWhole = begin === all.length || this.#at[stream] % BUFFER !== 0
-    if (isWhole || all.length - begin > LONGEST_LINE) return all
+    if (isWhole || all.length - begin > MAX_LINE_BYTES) return all
     this.#held.set(stream, all.subarray(begin))
     return all.subarray(0, begin)
   }

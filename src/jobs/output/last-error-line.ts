@@ -6,7 +6,7 @@ import { withoutSequences } from './redrawn-line.ts'
 /** How many lines at the end are searched. */
 const SEARCHED = 100
 /** The maximum length of the returned line, in characters. */
-const LONGEST = 300
+const MAX_LENGTH = 300
 /** R's last line after an error. Warnings and a backtrace may stand between the two. */
 const HALTED = 'Execution halted'
 /** Lines of R, Slurm and Atelier that do not name the error. */
@@ -67,5 +67,5 @@ function errorIn(lines: readonly OutputLine[]): string | undefined {
     at < last && (isContinued || line.endsWith(':'))
       ? `${line} ${texts[at + 1]?.trim()}`
       : line.trim()
-  return text.length > LONGEST ? `${text.slice(0, LONGEST)}…` : text
+  return text.length > MAX_LENGTH ? `${text.slice(0, MAX_LENGTH)}…` : text
 }

@@ -1,13 +1,13 @@
 import { isInner } from './whole-characters.ts'
 
 /** Longer lines, in bytes, are split between two characters. */
-export const LONGEST_LINE = 8192
+export const MAX_LINE_BYTES = 8192
 
 const LINE_END = 10
 const RETURN = 13
 const NO_BYTE = -1
 /** Limit for invalid UTF-8, where more bytes may look like parts of one character. */
-const INNER_MOST = 3
+const MAX_CONTINUATION_BYTES = 3
 
 /**
  * Finds the line starts in an output that arrives in pieces. All readers split long lines at the
@@ -63,7 +63,7 @@ export class LineCutter {
     const base = this.#at
     const { length } = bytes
     for (let place = 0; place < length;) {
-      const tooLong = this.#drawn + LONGEST_LINE - base
+      const tooLong = this.#drawn + MAX_LINE_BYTES - base
       const end = Math.min(length, tooLong)
       while (place < end && bytes[place] !== LINE_END && bytes[place] !== this.#return) place++
       if (place === length) break
@@ -75,7 +75,7 @@ export class LineCutter {
         continue
       }
       if (byte === LINE_END) place++
-      else if (isInner(byte) && place < tooLong + INNER_MOST) {
+      else if (isInner(byte) && place < tooLong + MAX_CONTINUATION_BYTES) {
         place++
         continue
       }

@@ -1,12 +1,12 @@
 import { StringDecoder } from 'node:string_decoder'
-import { LONGEST_LINE } from './line-cutter.ts'
+import { MAX_LINE_BYTES } from './line-cutter.ts'
 import { CHUNK, type OutputReader } from './output-reader.ts'
 import { shortenedLine, visibleLine } from './redrawn-line.ts'
 
 const LINE_END = 10
 const RETURN = 13
 /** Longer lines consist of several redraws. */
-const LONG = 2 * LONGEST_LINE
+const LONG = 2 * MAX_LINE_BYTES
 /** The number of long lines whose text is remembered, because their readers ask again while they grow. */
 const REMEMBERED = 100
 

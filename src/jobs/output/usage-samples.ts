@@ -2,7 +2,7 @@ import type { JobUsage } from '../../launcher/service/job.ts'
 import type { UsageRecord } from './records.ts'
 
 /** Maximum number of samples per job. */
-export const SAMPLES_MOST = 1000
+export const MAX_SAMPLES = 1000
 
 /** A measurement with its time in ms since 1970. */
 export type Measurement = Pick<JobUsage, 'cpuPercent' | 'cpuSeconds' | 'residentBytes'> & {
@@ -17,7 +17,7 @@ export function isDue(kept: readonly UsageRecord[], at: number): boolean {
   const [first] = kept
   const last = kept.at(-1)
   if (first === undefined || last === undefined) return true
-  return at - last.at >= (at - first.at) / SAMPLES_MOST
+  return at - last.at >= (at - first.at) / MAX_SAMPLES
 }
 
 /**

@@ -7,7 +7,7 @@ import { onStorage, openStored } from './storage.ts'
 import {
   halve,
   isDue,
-  SAMPLES_MOST,
+  MAX_SAMPLES,
   sampleOf,
   withNext,
   type Measured,
@@ -63,7 +63,7 @@ export class UsageWriter {
   async flush(): Promise<void> {
     if (this.#measured === undefined) return
     const all = [...this.#kept, sampleOf(this.#measured, this.#kept.at(-1))]
-    if (all.length <= SAMPLES_MOST) {
+    if (all.length <= MAX_SAMPLES) {
       await this.#append(all.slice(-1))
       this.#kept = all
     } else {

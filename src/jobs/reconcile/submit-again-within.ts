@@ -1,7 +1,7 @@
 import type { Config } from '../../config.ts'
 
 const HOUR_MS = 3_600_000
-const MOST_MS = 12 * HOUR_MS
+const MAX_MS = 12 * HOUR_MS
 const USUAL_HOURS = 24
 
 /**
@@ -11,5 +11,5 @@ const USUAL_HOURS = 24
 export function submitAgainWithin({ launcher }: Pick<Config, 'launcher'>): number {
   const hours = Object.values(launcher.clusters).map(({ job_expiry_hours: each }) => each)
   const least = hours.length === 0 ? USUAL_HOURS : Math.min(...hours)
-  return Math.min(MOST_MS, (least * HOUR_MS) / 2)
+  return Math.min(MAX_MS, (least * HOUR_MS) / 2)
 }

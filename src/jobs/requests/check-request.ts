@@ -8,7 +8,7 @@ import { hasDocument } from './job-result.ts'
  * Maximum number of characters in arguments and environment. Nodes keep them in memory until the
  * job ends.
  */
-const REQUEST_MOST = 32_768
+const MAX_REQUEST_LENGTH = 32_768
 
 /** Validates a request without accessing files. Throws BAD_REQUEST or COMMAND_UNKNOWN. */
 export function checkRequest(
@@ -49,7 +49,7 @@ export function checkRequest(
       throw wrong(`${name} is reserved: Atelier sets variables that begin with ATELIER_.`)
   }
   const texts = [script, workingDirectory, ...args, ...Object.values(environment)]
-  if (JSON.stringify([args, environment]).length > REQUEST_MOST) {
+  if (JSON.stringify([args, environment]).length > MAX_REQUEST_LENGTH) {
     throw wrong('The arguments and environment are too long. Put large data into a file.')
   }
   if (texts.some((text) => text?.includes('\0'))) {

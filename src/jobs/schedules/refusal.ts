@@ -4,9 +4,9 @@ import type { Schedule } from './schedule.ts'
 import { tickAfter } from './ticks.ts'
 
 /** Maximum number of attempts per tick with the rule `once`, which takes about seven hours. */
-const MOST_ATTEMPTS = 16
+const MAX_ATTEMPTS = 16
 const FIRST_WAIT_MS = 5000
-const LONGEST_WAIT_MS = 3_600_000
+const MAX_WAIT_MS = 3_600_000
 
 /** Temporary errors, which can disappear without a change of the schedule. */
 const PASSING: readonly ErrorCode[] = [
@@ -34,10 +34,10 @@ export function afterRefusal(
   grace: number = GRACE_MS,
 ): RefusalStep {
   const { nextAt, missed, attempts } = schedule
-  const wait = Math.min(FIRST_WAIT_MS * 2 ** attempts, LONGEST_WAIT_MS)
+  const wait = Math.min(FIRST_WAIT_MS * 2 ** attempts, MAX_WAIT_MS)
   const late = now.getTime() + wait - (nextAt ?? now).getTime()
   const isMissed = late > grace
-  const isOver = isMissed && (missed === 'skip' || attempts + 1 >= MOST_ATTEMPTS)
+  const isOver = isMissed && (missed === 'skip' || attempts + 1 >= MAX_ATTEMPTS)
   if (!PASSING.includes(code) || isOver) return { do: 'pass', next: tickAfter(schedule, now) }
   return { do: 'again', wait }
 }

@@ -34,9 +34,9 @@ const AT_ONCE = 10
  */
 const LEASE_MS = 5000
 /** Maximum interval between checks of the table, because hints can be lost. */
-const LONGEST_PERIOD_MS = 2000
+const MAX_PERIOD_MS = 2000
 /** Minimum interval between checks while something is due. */
-const SHORTEST_PERIOD_MS = 20
+const MIN_PERIOD_MS = 20
 
 /** Returns whether a user has access, and else the reason. */
 export interface OwnerAccess {
@@ -60,7 +60,7 @@ export class RunSchedules implements Task {
   /** Results of due ticks: the job was created, skipped as too late or overlapping, or refused. */
   readonly ticks = new Tally(['run', 'passed', 'refused'])
   readonly #deps: RunSchedulesDeps
-  #period = LONGEST_PERIOD_MS
+  #period = MAX_PERIOD_MS
 
   constructor(deps: RunSchedulesDeps) {
     this.#deps = deps
@@ -73,7 +73,7 @@ export class RunSchedules implements Task {
 
   /** Handles all due schedules, and determines when the next one is due. */
   async run(signal: AbortSignal): Promise<void> {
-    this.#period = LONGEST_PERIOD_MS
+    this.#period = MAX_PERIOD_MS
     if (this.#deps.maintenance?.holdsSchedules()) return
     for (;;) {
       const due = signal.aborted ? [] : await this.#deps.store.claim(AT_ONCE, LEASE_MS)
@@ -82,8 +82,8 @@ export class RunSchedules implements Task {
       if (!(await this.#deps.gate.isOpen())) return
       await Promise.all(due.map((each) => this.#step(each)))
     }
-    const wait = (await this.#deps.store.untilDue()) ?? LONGEST_PERIOD_MS
-    this.#period = Math.min(Math.max(wait, SHORTEST_PERIOD_MS), LONGEST_PERIOD_MS)
+    const wait = (await this.#deps.store.untilDue()) ?? MAX_PERIOD_MS
+    this.#period = Math.min(Math.max(wait, MIN_PERIOD_MS), MAX_PERIOD_MS)
   }
 
   async #step({ schedule: own, now }: DueSchedule): Promise<void> {

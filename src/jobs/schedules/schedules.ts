@@ -34,7 +34,7 @@ type ScheduleEdit = {
 } & { readonly request?: RequestEdit | undefined }
 
 /** Default limit of schedules per user, because their list has only one page. */
-const SCHEDULES_MOST = 100
+const MAX_SCHEDULES = 100
 
 interface SchedulesDeps {
   readonly store: ScheduleStore
@@ -42,7 +42,7 @@ interface SchedulesDeps {
   readonly limits: Pick<Limits, 'of'>
   readonly keepEnvironment: KeepEnvironment
   /** Returns the minimum interval between runs in seconds; read each time. */
-  readonly shortest: () => number
+  readonly minInterval: () => number
 }
 
 /** The operations of users on schedules. A task starts the jobs. */
@@ -62,8 +62,8 @@ export class Schedules {
   async scheduleLimits(
     user: string,
   ): Promise<{ readonly most: number; readonly shortest: number }> {
-    const most = (await this.#deps.limits.of(user)).schedules ?? SCHEDULES_MOST
-    return { most, shortest: this.#deps.shortest() }
+    const most = (await this.#deps.limits.of(user)).schedules ?? MAX_SCHEDULES
+    return { most, shortest: this.#deps.minInterval() }
   }
 
   /**
@@ -99,7 +99,7 @@ export class Schedules {
     if (earlier !== undefined) return earlier
     const asked = jobRequest(wish.request)
     await this.#deps.jobs.prepare(user, asked)
-    const most = (await this.#deps.limits.of(user)).schedules ?? SCHEDULES_MOST
+    const most = (await this.#deps.limits.of(user)).schedules ?? MAX_SCHEDULES
     const request = await this.#deps.keepEnvironment(user, asked)
     const first = await this.#firstTick(wish)
     const nextAt = wish.enabled ? first : null
@@ -174,7 +174,7 @@ export class Schedules {
 
   async #firstTick(timing: Timing): Promise<Date | null> {
     const now = await this.#deps.store.now()
-    const problem = timingProblem(timing, this.#deps.shortest(), now)
+    const problem = timingProblem(timing, this.#deps.minInterval(), now)
     if (problem !== undefined) throw new AtelierError('BAD_REQUEST', problem)
     return tickAfter(timing, now)
   }

@@ -16,7 +16,7 @@ import { withoutComments } from '../../system/without-comments.ts'
 /** guard.sh finds old folders by this prefix. */
 const PREFIX = 'atelier-'
 /** IDEs create sockets up to 60 bytes below the folder, and the path of a socket has at most 107 bytes. */
-const LONGEST_FOLDER = 45
+const MAX_FOLDER_LENGTH = 45
 /** Enough for an IDE's first files, so that it does not start on a full disk. */
 const NEEDED_BYTES = 1_048_576
 
@@ -39,7 +39,7 @@ export function createPrivateFolder(parents: readonly string[]): string {
 }
 
 function createIn(parent: string): string {
-  if (Buffer.byteLength(join(parent, `${PREFIX}XXXXXX`)) > LONGEST_FOLDER) {
+  if (Buffer.byteLength(join(parent, `${PREFIX}XXXXXX`)) > MAX_FOLDER_LENGTH) {
     throw new Error('the path is too long for the sockets of an IDE')
   }
   const { mode } = statSync(parent)

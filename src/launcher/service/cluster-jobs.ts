@@ -215,7 +215,7 @@ interface Known extends Pick<Job, 'user' | 'submissionTime'> {
 }
 
 /** The maximum number of remembered jobs. Beyond that, the oldest are forgotten. */
-const KNOWN_MOST = 20_000
+const MAX_CACHED_JOBS = 20_000
 
 /**
  * Rejects impossible reports from a plugin: a job cannot change its owner or its final state. After a job has ended,
@@ -279,6 +279,6 @@ class JobGuard {
     this.#known.delete(id)
     this.#known.set(id, { user, submissionTime, end })
     const [oldest] = this.#known.keys()
-    if (this.#known.size > KNOWN_MOST && oldest !== undefined) this.#known.delete(oldest)
+    if (this.#known.size > MAX_CACHED_JOBS && oldest !== undefined) this.#known.delete(oldest)
   }
 }

@@ -14,7 +14,7 @@ export interface Conversation {
 /** Keeps sign-in attempts between two requests of their users, for a limited time and in a limited number. */
 export class Conversations {
   readonly #limit: number
-  readonly #most: number
+  readonly #max: number
   /** Sorted by time, oldest first. */
   readonly #waiting = new Map<string, Conversation & { readonly timeout: NodeJS.Timeout }>()
   #isClosed = false
@@ -22,7 +22,7 @@ export class Conversations {
   /** `limit` is in ms. `most` is small, because each attempt has a process. */
   constructor({ limit, most = 64 }: { readonly limit: number; readonly most?: number }) {
     this.#limit = limit
-    this.#most = most
+    this.#max = most
   }
 
   /** Returns the secret with which the user can continue once. */
@@ -31,7 +31,7 @@ export class Conversations {
     const timeout = setTimeout(() => this.#abandon(id), this.#limit)
     this.#waiting.set(id, { ...conversation, timeout })
     if (this.#isClosed) this.#abandon(id)
-    else if (this.#waiting.size > this.#most) this.#abandon(this.#oldestOfBusiestAddress())
+    else if (this.#waiting.size > this.#max) this.#abandon(this.#oldestOfBusiestAddress())
     return id
   }
 

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { jobTask, TASKS_MOST } from '../job-array.ts'
+import { jobTask, MAX_TASKS } from '../job-array.ts'
 import { type Job, JOB_STATUSES, type JobPort, milliseconds } from './job.ts'
 
 /** Reads a missing value and null as `standard`. */
@@ -153,7 +153,7 @@ export const reportedJob = z
     expectedStart: text,
     endsAt: text,
     clusterJobId: text,
-    tasks: z.array(jobTask).max(TASKS_MOST).catch([]),
+    tasks: z.array(jobTask).max(MAX_TASKS).catch([]),
     cpuSeconds: z.number().min(0).max(1e12).optional().catch(undefined),
   })
   .transform((reported): Job => {

@@ -25,7 +25,7 @@ export class StreamQueue<T> {
   #bytes = 0
   readonly #readable: Readable
   readonly #onRead: (count: number) => void
-  readonly #most: QueueLimits
+  readonly #limits: QueueLimits
   #read = 0
   #hasEnded = false
 
@@ -41,7 +41,7 @@ export class StreamQueue<T> {
     }: { onRead?: (count: number) => void; most?: QueueLimits } = {},
   ) {
     this.#onRead = onRead
-    this.#most = most
+    this.#limits = most
     this.#readable = new Readable({
       objectMode: true,
       read() {},
@@ -87,7 +87,7 @@ export class StreamQueue<T> {
     this.#queued.push(bytes)
     this.#bytes += bytes
     this.#readable.push(value)
-    if (this.#queued.length > this.#most.values || this.#bytes > this.#most.bytes) {
+    if (this.#queued.length > this.#limits.values || this.#bytes > this.#limits.bytes) {
       this.fail(new PluginError(PLUGIN_ERROR.unknown, 'the stream is read too slowly'))
     }
   }

@@ -226,7 +226,7 @@ function isComplete(message: unknown): boolean {
 }
 
 /** The maximum number of bytes that may wait for a plugin to read them. Beyond that, new requests fail. */
-const WAITING_MOST = 16_777_216
+const MAX_WAITING = 16_777_216
 
 /** Writes to a plugin's standard input with a limited buffer, in case the plugin does not read. */
 export class PluginInput {
@@ -249,7 +249,7 @@ export class PluginInput {
 
   /** Sends a request. Throws a PluginError with code 2 if it is too large, or 5 if too many bytes are waiting. */
   send(message: object): void {
-    if (this.#stream.writableLength > WAITING_MOST) {
+    if (this.#stream.writableLength > MAX_WAITING) {
       throw new PluginError(PLUGIN_ERROR.timeout, 'the plugin does not read its requests')
     }
     this.#write(message)

@@ -11,7 +11,7 @@ import { type OutputType, RESPONSES } from './protocol.ts'
 /** If a plugin sends the whole output, a pause of this many ms means that it has sent everything so far. */
 const QUIET_AFTER = 500
 /** The maximum time to read from a plugin that does not pause, in ms. */
-const READ_MOST = 5_000
+const MAX_READ_MS = 5_000
 /** A plugin that exits `times` in a row `within` these ms of a request for output gets no such request for `pause` ms. */
 const CRASHES = { times: 3, within: 5_000, pause: 300_000 }
 
@@ -50,7 +50,7 @@ export class PluginOutput {
     const answers = this.#open(job, { tailBytes: bytes })
     let tail = ''
     let quiet: NodeJS.Timeout | undefined
-    const late = setTimeout(() => answers.destroy(), READ_MOST)
+    const late = setTimeout(() => answers.destroy(), MAX_READ_MS)
     try {
       for await (const { output } of answers) {
         // The first answer may take longer, for example from the log of a pod.

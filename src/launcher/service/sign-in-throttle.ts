@@ -4,7 +4,7 @@ import { AtelierError } from '../../errors.ts'
 const FREE_ATTEMPTS = 5
 /** The first delay in ms. It doubles with each further attempt. */
 const FIRST_WAIT = 1000
-const LONGEST_WAIT = 30_000
+const MAX_WAIT = 30_000
 /** After how many ms failed attempts are forgotten. */
 const FORGET_AFTER = 15 * 60_000
 /** The maximum number of remembered accounts, because clients can send any number of names. */
@@ -67,9 +67,7 @@ export class SignInThrottle {
 
 /** Returns the delay in ms after this many failed attempts. */
 function delayAfter(count: number): number {
-  return count < FREE_ATTEMPTS
-    ? 0
-    : Math.min(FIRST_WAIT * 2 ** (count - FREE_ATTEMPTS), LONGEST_WAIT)
+  return count < FREE_ATTEMPTS ? 0 : Math.min(FIRST_WAIT * 2 ** (count - FREE_ATTEMPTS), MAX_WAIT)
 }
 
 /** Ignores case, as many account directories do. */

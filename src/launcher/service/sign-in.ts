@@ -64,7 +64,7 @@ export interface SignInOptions {
 }
 
 /** The maximum delay in ms that PAM's modules can request after a failed attempt. */
-const LONGEST_DELAY = 3_000
+const MAX_DELAY = 3_000
 
 /** Signs accounts in with PAM. Each attempt runs in its own process, which waits while the user answers a prompt. */
 export class SignIn {
@@ -145,7 +145,7 @@ export class SignIn {
     const isUntried = error.code === 'SIGN_IN_UNAVAILABLE' && !isTried
     if (error.code === 'PASSWORD_EXPIRED' || isUntried) throttle.forgive(user)
     // Waits after the turn has ended, so that other attempts can run.
-    if (outcome.outcome === 'refused') await delay(Math.min(outcome.failDelayMs, LONGEST_DELAY))
+    if (outcome.outcome === 'refused') await delay(Math.min(outcome.failDelayMs, MAX_DELAY))
     throw await withOutage(error)
   }
 

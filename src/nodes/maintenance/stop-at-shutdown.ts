@@ -11,7 +11,7 @@ export const SHUTDOWN_FILE = '/run/atelier-sessions/shutdown'
 
 const POLL_INTERVAL_MS = 500
 /** systemd forces a shutdown after 30 minutes, and jobs need their time too. */
-const LONGEST_MS = 20 * 60_000
+const MAX_MS = 20 * 60_000
 /** How long database or Launcher may be away, in ms. After that, atelier-sessions.service stops what is left. */
 const OUTAGE_MS = 30_000
 
@@ -39,7 +39,7 @@ export async function stopAtShutdown(deps: ShutdownDeps): Promise<void> {
   const beganAt = performance.now()
   let readyAt = beganAt
   while (left().length > 0) {
-    if (performance.now() > Math.min(beganAt + LONGEST_MS, readyAt + OUTAGE_MS)) {
+    if (performance.now() > Math.min(beganAt + MAX_MS, readyAt + OUTAGE_MS)) {
       return log.warn(
         { sessions: left().length },
         'the node leaves before its sessions have stopped',

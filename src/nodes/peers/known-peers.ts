@@ -167,11 +167,11 @@ export interface WaitTimes {
    */
   readonly pauseMs: number
   /** Maximum total waiting time. */
-  readonly longestMs: number
+  readonly maxMs: number
 }
 
 /** A restarting node needs less time than this, even on a busy server. */
-export const WAIT_TIMES: WaitTimes = { pauseMs: 100, longestMs: 15_000 }
+export const WAIT_TIMES: WaitTimes = { pauseMs: 100, maxMs: 15_000 }
 
 /**
  * An attempt to send a request to another node has failed. NODE_UNREACHABLE means that nothing was
@@ -230,7 +230,7 @@ export async function withRetries<T>(
       } else if (
         isAway &&
         (isUnsent || on.isRepeatable) &&
-        performance.now() - since < on.times.longestMs
+        performance.now() - since < on.times.maxMs
       ) {
         await delay(on.times.pauseMs * (1 + Math.random()))
       } else {

@@ -13,7 +13,7 @@ const REFUSALS = { SESSION_MOVED: 'x-atelier-moved', NODE_STOPPING: 'x-atelier-s
 /** Increase this when nodes of two versions cannot understand each other's headers. */
 const PROTOCOL = 1
 /** Maximum length of the header in characters; real values are much shorter. */
-const LONGEST = 2048
+const MAX_LENGTH = 2048
 /**
  * Maximum difference between two nodes' clocks, in ms: each may differ from the database's clock by
  * 30 s.
@@ -129,7 +129,7 @@ function sealHop(key: Buffer, line: RequestLine, hop: Hop): string {
  * for this request.
  */
 function openHop(key: Buffer, line: RequestLine, header: string): Hop | undefined {
-  const [text = '', seal = '', ...more] = header.length > LONGEST ? [] : header.split('.')
+  const [text = '', seal = '', ...more] = header.length > MAX_LENGTH ? [] : header.split('.')
   const given = Buffer.from(seal, 'base64url')
   const expected = sealOf(key, line, text)
   if (more.length > 0 || given.length !== expected.length || !timingSafeEqual(given, expected))

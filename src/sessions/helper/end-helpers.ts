@@ -1,7 +1,7 @@
 import { AGENT_TAG, HELPER_TAG } from '../../launcher/service/job.ts'
 import type { LauncherClusters } from '../../launcher/service/launcher.ts'
 import type { Task } from '../../system/task.ts'
-import { LONGEST_START_MS, phaseOf } from './next-helper-step.ts'
+import { MAX_START_MS, phaseOf } from './next-helper-step.ts'
 
 /** How long a helper must be without requests before it gives way to a session, in ms. */
 const UNUSED_MS = 10_000
@@ -32,7 +32,7 @@ export class EndHelpers implements Task {
     const { jobs } = await launcher.find({ cluster, tags: [AGENT_TAG], statuses: ['Pending'] })
     const forgotten = jobs.filter(
       ({ tags, submissionTime }) =>
-        tags.includes(tag) && Date.now() - Date.parse(submissionTime) > LONGEST_START_MS,
+        tags.includes(tag) && Date.now() - Date.parse(submissionTime) > MAX_START_MS,
     )
     const sessions = jobs.filter(
       (job) => !job.tags.includes(HELPER_TAG) && phaseOf(job) === 'blocked',

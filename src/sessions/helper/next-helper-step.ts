@@ -7,7 +7,7 @@ import { isFinalStatus, type Job } from '../../launcher/service/job.ts'
 export type Need = 'glance' | 'work'
 
 /** How long a helper may wait in its cluster at all, for example for a new node or an image, in ms. */
-export const LONGEST_START_MS = 5 * 60_000
+export const MAX_START_MS = 5 * 60_000
 /** How long a helper waits for room if only glances need it, in ms. A new volume needs some seconds too. */
 const GLANCE_MS = 10_000
 /** How long a running helper may take to answer, in ms. The file server ends a minute after its start if no node has come. */
@@ -53,7 +53,7 @@ export function nextHelperStep({ job, ageMs, phaseMs, wasRunning, need }: Helper
   if (phase === 'ended') {
     // It has ended because its last node left.
     if (wasRunning) return 'replace'
-    if (job.status !== 'Canceled' || ageMs >= LONGEST_START_MS) return 'fail'
+    if (job.status !== 'Canceled' || ageMs >= MAX_START_MS) return 'fail'
     // Another node has dropped it.
     return need === 'work' ? 'replace' : 'drop'
   }
@@ -61,7 +61,7 @@ export function nextHelperStep({ job, ageMs, phaseMs, wasRunning, need }: Helper
     if (wasRunning) return phaseMs < FOUND_ANSWER_MS ? 'connect' : 'replace'
     return phaseMs < ANSWER_MS ? 'connect' : 'fail'
   }
-  if (ageMs >= LONGEST_START_MS) return 'fail'
+  if (ageMs >= MAX_START_MS) return 'fail'
   return phase === 'blocked' && need === 'glance' && phaseMs >= GLANCE_MS ? 'drop' : 'wait'
 }
 

@@ -1,6 +1,6 @@
 import type { ChartShape } from './chart-points.ts'
 
-const MOST_STEPS = 4
+const MAX_STEPS = 4
 const HOUR_MS = 3_600_000
 const DAY_MS = 24 * HOUR_MS
 
@@ -8,8 +8,7 @@ const DAY_MS = 24 * HOUR_MS
 export function valueTicks(most: number, unit: ChartShape['unit']): readonly number[] {
   let step = { count: 1, processors: 0.5, bytes: 2 ** 20 }[unit]
   // Bytes double, and other steps are 1, 2, 5, 10, 20 and so on.
-  while (step * MOST_STEPS < most)
-    step *= unit !== 'bytes' && String(step).startsWith('2') ? 2.5 : 2
+  while (step * MAX_STEPS < most) step *= unit !== 'bytes' && String(step).startsWith('2') ? 2.5 : 2
   const steps = Math.ceil(Math.max(most, 1) / step)
   return Array.from({ length: steps + 1 }, (_, index) => index * step)
 }

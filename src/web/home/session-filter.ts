@@ -17,14 +17,14 @@ export interface SessionFilter {
 
 export const NO_FILTER: SessionFilter = { text: '', state: null, ide: null, sort: NEWEST_FIRST }
 
-const TEXT_LENGTH_MOST = 200
+const MAX_TEXT_LENGTH = 200
 
 /** Parses the query of a page, such as `q=tax&state=running&ide=vscode&sort=-cpu`; ignores unknown parts. */
 export function parseFilter(query: string): SessionFilter {
   const parameters = new URLSearchParams(query)
   const state = parameters.get('state')?.toLowerCase()
   return {
-    text: (parameters.get('q') ?? '').slice(0, TEXT_LENGTH_MOST),
+    text: (parameters.get('q') ?? '').slice(0, MAX_TEXT_LENGTH),
     state: STATE_FILTERS.find((each) => each.toLowerCase() === state) ?? null,
     ide: IDE_NAME.exec(parameters.get('ide') ?? '')?.[0] ?? null,
     sort: parseSort(parameters.get('sort')),

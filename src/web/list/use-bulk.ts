@@ -18,7 +18,7 @@ export interface BulkRun<T, A extends string> {
 
 // The request limit is per minute.
 const WAIT_MS = 5000
-const WAITS_MOST = 15
+const MAX_WAITS = 15
 // Few at a time, to leave capacity for other users.
 const AT_ONCE = 4
 
@@ -71,7 +71,7 @@ async function patiently(work: () => Promise<void>): Promise<void> {
       return await work()
     } catch (error) {
       const busy = error instanceof ApiError && error.status === 429
-      if (!busy || waits === WAITS_MOST) throw error
+      if (!busy || waits === MAX_WAITS) throw error
       await new Promise((resolve) => setTimeout(resolve, WAIT_MS))
     }
   }

@@ -7,7 +7,7 @@ import { useItems } from '../api/use-read.ts'
 // Events report changes; this poll is for lost events.
 const SLOW_MS = 60_000
 
-const MOST = 200
+const MAX_DISMISSED = 200
 
 /** Returns the notices that were not dismissed in this browser, and a function that dismisses one. */
 export function useNotices(): readonly [
@@ -44,5 +44,7 @@ export function shownNotices(
 
 /** Adds a notice to the dismissed ones, latest last. */
 export function withDismissed(dismissed: readonly string[], notice: NoticeJson): readonly string[] {
-  return [...dismissed.filter((mark) => mark !== markOf(notice)), markOf(notice)].slice(-MOST)
+  return [...dismissed.filter((mark) => mark !== markOf(notice)), markOf(notice)].slice(
+    -MAX_DISMISSED,
+  )
 }

@@ -1,7 +1,7 @@
 /** A colour as red, green and blue, 0 to 255 each. */
 export type Rgb = readonly [red: number, green: number, blue: number]
 
-const LEAST = 4.6
+const MIN_CONTRAST = 4.6
 const BLACK: Rgb = [0, 0, 0]
 const WHITE: Rgb = [255, 255, 255]
 
@@ -16,7 +16,7 @@ export function readableOn(ground: Rgb, colour: Rgb): Rgb {
   const towards = inkOn(ground)
   for (let part = 0; part < 1; part += 0.05) {
     const mixed = mix(colour, towards, part)
-    if (contrastOf(mixed, ground) >= LEAST) return mixed
+    if (contrastOf(mixed, ground) >= MIN_CONTRAST) return mixed
   }
   return towards
 }

@@ -1,8 +1,8 @@
 /** The number of matching lines to search for automatically; the search for more starts when the user goes there. */
 export const ENOUGH_MATCHES = 5000
 
-const LEAST_BLOCK = 2000
-const MOST_BLOCK = 500_000
+const MIN_BLOCK = 2000
+const MAX_BLOCK = 500_000
 
 /** The response of `GET /jobs/{id}/search`. */
 export interface SearchResponse {
@@ -104,8 +104,8 @@ export function isSearched({ from, ended }: Search): boolean {
 // Estimates how many lines contain a few hundred matches, for the search backwards.
 function blockOf({ from, to, lines }: Search): number {
   const seen = to - from
-  if (lines.length === 0) return Math.max(LEAST_BLOCK, seen)
-  return Math.round(Math.min(Math.max((seen / lines.length) * 300, LEAST_BLOCK), MOST_BLOCK))
+  if (lines.length === 0) return Math.max(MIN_BLOCK, seen)
+  return Math.round(Math.min(Math.max((seen / lines.length) * 300, MIN_BLOCK), MAX_BLOCK))
 }
 
 function arrived(search: Search): Search {

@@ -3,8 +3,8 @@ import { type Profile } from '../../sessions/chosen-resources.ts'
 import { durationWords } from '../../system/formats/duration-words.ts'
 import {
   type ClusterChoice,
-  type MostResources,
-  mostIn,
+  type MaxResources,
+  maxResourcesIn,
   optionProblems,
 } from '../../sessions/cluster-choices.ts'
 
@@ -151,7 +151,7 @@ function fieldsOf(
 ): readonly FieldView[] {
   const fixed = profile?.options ?? {}
   const queue = fixed.queue ?? (draft.queue || null)
-  const most = mostIn(cluster, queue)
+  const most = maxResourcesIn(cluster, queue)
   const fields: FieldView[] = []
   const add = (
     field: FieldView['field'],
@@ -198,7 +198,7 @@ function amountHint(standard: number | undefined, most: number | null): string {
   return `Default ${standard}${most === null ? '' : `, at most ${most}`}`
 }
 
-function memoryHint({ defaults = {}, maxMemoryMib }: MostResources, draft: ResourceDraft): string {
+function memoryHint({ defaults = {}, maxMemoryMib }: MaxResources, draft: ResourceDraft): string {
   const cpus = numberOf(draft.cpus) || (defaults.cpus ?? 1)
   const standard = defaults.memoryMibPerCpu ? defaults.memoryMibPerCpu * cpus : defaults.memoryMib
   const gib = (mib: number) => Number((mib / 1024).toFixed(mib < 1024 ? 2 : 1))
@@ -232,7 +232,7 @@ function anyOf(any: string, names: readonly string[]): readonly Choice[] {
 /** The most GPUs to list if the cluster does not say how many a host has. */
 const GPUS_LISTED = 8
 
-function gpuCounts({ gpus }: MostResources): readonly Choice[] {
+function gpuCounts({ gpus }: MaxResources): readonly Choice[] {
   const most = Math.max(0, ...gpus.map(({ max }) => max ?? GPUS_LISTED))
   const counts = Array.from({ length: most }, (_, n) => String(n + 1))
   return anyOf('None', counts)
@@ -241,7 +241,7 @@ function gpuCounts({ gpus }: MostResources): readonly Choice[] {
 const HOUR = 3600
 const TIMES = [1, 2, 4, 8, 12, 24, 48, 72, 168, 336].map((hours) => hours * HOUR)
 
-function times({ maxSeconds, defaults }: MostResources, draft: ResourceDraft): readonly Choice[] {
+function times({ maxSeconds, defaults }: MaxResources, draft: ResourceDraft): readonly Choice[] {
   const typed = draft.timeLimitSeconds === '' ? [] : [Number(draft.timeLimitSeconds)]
   const longest = maxSeconds === null ? [] : [maxSeconds]
   const possible = TIMES.filter((time) => maxSeconds === null || time < maxSeconds)

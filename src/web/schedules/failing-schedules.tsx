@@ -5,7 +5,7 @@ import { Link } from 'wouter'
 import { decidingRun } from '../../jobs/schedules/last-runs.ts'
 import { useSchedules } from './use-schedules.ts'
 
-const MOST_NAMED = 3
+const MAX_NAMED = 3
 
 /** Names the schedules that are on, and whose last run failed or was skipped. */
 export function FailingSchedules(): ReactNode {
@@ -23,7 +23,7 @@ export function FailingSchedules(): ReactNode {
         failing.length === 1 ? 'A schedule is failing' : `${failing.length} schedules are failing`
       }
     >
-      {failing.slice(0, MOST_NAMED).map(({ id, name, job, problem }) => (
+      {failing.slice(0, MAX_NAMED).map(({ id, name, job, problem }) => (
         <Text key={id} size="sm" style={{ overflowWrap: 'anywhere' }}>
           <Anchor
             component={Link}
@@ -37,7 +37,7 @@ export function FailingSchedules(): ReactNode {
           : {problem}
         </Text>
       ))}
-      {failing.length > MOST_NAMED && <Text size="sm">The page Schedules has the others.</Text>}
+      {failing.length > MAX_NAMED && <Text size="sm">The page Schedules has the others.</Text>}
     </Alert>
   )
 }

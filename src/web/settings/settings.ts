@@ -33,7 +33,7 @@ export const DEFAULT_SETTINGS: Settings = {
   r: null,
 }
 
-const ID_LENGTH_MOST = 1000
+const MAX_ID_LENGTH = 1000
 
 /** Parses stored settings; ignores unknown settings and invalid values. */
 export function parseSettings(text: string | null): Settings {
@@ -65,5 +65,5 @@ function booleanOr(value: unknown, otherwise: boolean): boolean {
 }
 
 function idOrNull(value: unknown): string | null {
-  return typeof value === 'string' && value.length <= ID_LENGTH_MOST ? value : null
+  return typeof value === 'string' && value.length <= MAX_ID_LENGTH ? value : null
 }

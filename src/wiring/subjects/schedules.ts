@@ -59,7 +59,7 @@ export function wireSchedules({ live, database, log }: OpenedNode, deps: Schedul
     jobs: workbenchJobs,
     limits: userLimits,
     keepEnvironment: environmentKeeper({ runAs, ides, versions }),
-    shortest: () => live.config.jobs.shortest_interval_seconds,
+    minInterval: () => live.config.jobs.shortest_interval_seconds,
   })
   return {
     schedules,

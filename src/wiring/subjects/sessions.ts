@@ -95,7 +95,7 @@ export function wireSessions(opened: OpenedNode, deps: SessionsDeps) {
     ideOf: (name) => ides.get(name),
     gpus: gpuPool,
     placement: sessionPlacement,
-    keepAtMost: () => live.config.sessions.keep_at_most_seconds * 1000,
+    maxKeepMs: () => live.config.sessions.keep_at_most_seconds * 1000,
     reconcile: (id) => hint('reconcile-sessions', id),
   })
   const extras: SessionExtras = {

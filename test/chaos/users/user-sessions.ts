@@ -4,7 +4,7 @@ import type { Random } from '../random.ts'
 import { type Client, seenSession } from './client.ts'
 import { Tab } from './tab.ts'
 
-const MOST_SESSIONS = 3
+const MAX_SESSIONS = 3
 
 /** What a simulated user does with sessions. */
 export class UserSessions {
@@ -60,7 +60,7 @@ export class UserSessions {
     const random = this.#random
     const lost = this.#sessions.find(({ state }) => state === 'Lost')
     if (lost !== undefined && random.chance(25)) return this.#restart(lost)
-    const hasRoom = this.#sessions.length < MOST_SESSIONS
+    const hasRoom = this.#sessions.length < MAX_SESSIONS
     if (this.#unanswered !== undefined || (hasRoom && random.chance(40))) return this.#start()
     if (this.#sessions.length === 0) return
     const session = random.pick(this.#sessions)

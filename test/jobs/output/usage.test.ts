@@ -1,6 +1,6 @@
 import { truncate } from 'node:fs/promises'
 import t from 'tap'
-import { SAMPLES_MOST, thinned } from '../../../src/jobs/output/usage-samples.ts'
+import { MAX_SAMPLES, thinned } from '../../../src/jobs/output/usage-samples.ts'
 import { readUsage, UsageWriter } from '../../../src/jobs/output/usage-writer.ts'
 import { withFiles } from '../../fixtures/jobs/output-files.ts'
 
@@ -20,7 +20,7 @@ t.test('keeps a limited number of usage samples over the whole run of a long job
       await writer.take(measured(second * 1000, second / 2, second === week ? 9e9 : 1e6))
     }
     const samples = await readUsage(files)
-    t.ok(samples.length <= SAMPLES_MOST && samples.length > SAMPLES_MOST / 4, `${samples.length}`)
+    t.ok(samples.length <= MAX_SAMPLES && samples.length > MAX_SAMPLES / 4, `${samples.length}`)
     t.ok((samples.at(-1)?.at ?? 0) > 1.99 * week * 1000, 'the samples reach the end of the job')
     const late = samples.slice(samples.length / 2)
     t.ok(

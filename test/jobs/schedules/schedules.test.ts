@@ -62,7 +62,7 @@ function newSite() {
     },
     limits: { of: async () => site.limits as UserLimits },
     keepEnvironment: async (user, asked) => ({ ...asked, keptEnvironment: `/new/${user}` }),
-    shortest: () => 600,
+    minInterval: () => 600,
   })
   const change = (edit: Parameters<Schedules['changeSchedule']>[2]) =>
     schedules.changeSchedule('ann', 's1', edit)

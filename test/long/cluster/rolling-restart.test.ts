@@ -97,7 +97,7 @@ t.test('no request fails during a rolling restart behind nginx under load', asyn
   )
   t.comment(`nginx has tried the next node for ${hidden.length} requests`)
   t.comment(`the slowest request took ${load.slowest.toFixed(0)} ms`)
-  const away = Math.max(...sockets.map(({ socket }) => socket.longestAway))
+  const away = Math.max(...sockets.map(({ socket }) => socket.maxAwayMs))
   t.comment(`${again} WebSockets were opened again, the longest was away for ${away.toFixed(0)} ms`)
 })
 

@@ -73,7 +73,7 @@ t.test('the upgrade from the last release does not interrupt users', async (t) =
   t.strictSame(missing.slice(0, 10), [], 'each page loaded with all its assets')
   for (const kernel of kernels) t.equal(await kernel.run('print(kept)'), '42\n')
   await until(() => sockets.every(({ isOpen }) => isOpen))
-  const away = Math.max(...sockets.map(({ longestAway }) => longestAway))
+  const away = Math.max(...sockets.map(({ maxAwayMs }) => maxAwayMs))
   t.comment(`${load.answered} requests, the slowest took ${load.slowest.toFixed(0)} ms`)
   t.comment(`the longest that one of ${SOCKETS} WebSockets was away: ${away.toFixed(0)} ms`)
 })

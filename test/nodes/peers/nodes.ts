@@ -5,7 +5,7 @@ import { HOP_KEY, stage, type Teardown } from '../../gateway/proxy/stage.ts'
 import { WAIT_LIMIT_MS } from '../../fixtures/until.ts'
 
 /** Short pauses between retries, and a total time that is long enough for every test. */
-const WAIT_TIMES = { pauseMs: 5, longestMs: WAIT_LIMIT_MS }
+const WAIT_TIMES = { pauseMs: 5, maxMs: WAIT_LIMIT_MS }
 
 /** A group of test nodes that know each other as peers. */
 export class TestNodes {

@@ -214,7 +214,7 @@ t.test(
   async (t) => {
     const nodes = new TestNodes(t)
     const one = session('one', '/x', { node: 'b' })
-    const a = await nodes.start('a', [one], { waitTimes: { pauseMs: 5, longestMs: 100 } })
+    const a = await nodes.start('a', [one], { waitTimes: { pauseMs: 5, maxMs: 100 } })
     const port = await freePort()
     nodes.knows('b', port)
     for (let times = 0; times < 2; times++) {

@@ -18,7 +18,7 @@ import { Server, Unavailable } from './server.ts'
 import { ownCommand } from '../../../system/own-command.ts'
 
 /** The pause between attempts doubles from the first to the second value, in ms. */
-const [FIRST_PAUSE_MS, LONGEST_PAUSE_MS] = [50, 2000]
+const [FIRST_PAUSE_MS, MAX_PAUSE_MS] = [50, 2000]
 /** Users only hear of interruptions that last this long, in ms. */
 const REPORT_AFTER_MS = 5000
 
@@ -81,7 +81,7 @@ function trustHostKey(file: string, key: string): void {
 async function untilAvailable<T>(attempt: () => Promise<T>, say: ProxyContext['say']): Promise<T> {
   const begin = Date.now()
   let isReported = false
-  for (let pause = FIRST_PAUSE_MS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MS)) {
+  for (let pause = FIRST_PAUSE_MS; ; pause = Math.min(2 * pause, MAX_PAUSE_MS)) {
     await delay(pause * (0.5 + Math.random() / 2))
     try {
       const result = await attempt()

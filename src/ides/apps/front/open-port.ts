@@ -4,7 +4,7 @@ import { AppAddress, type AppPlace } from './app-address.ts'
 import { type FrontSettings, SIGN_IN_PATH } from './protocol.ts'
 
 const ANSWER_MS = 30_000
-const MOST_REDIRECTS = 5
+const MAX_REDIRECTS = 5
 
 /** Asks for the page of an app at its port without the secret, as another account could. Returns whether the app answers. */
 export async function respondsWithoutSecret(
@@ -15,7 +15,7 @@ export async function respondsWithoutSecret(
   const signal = AbortSignal.timeout(ANSWER_MS)
   let url = new URL(`http://127.0.0.1:${place.port}${prefix}/`)
   try {
-    for (let redirects = 0; redirects < MOST_REDIRECTS; redirects++) {
+    for (let redirects = 0; redirects < MAX_REDIRECTS; redirects++) {
       const socket = await address.connect()
       const options = { createConnection: () => socket, signal }
       const { pathname, search } = url

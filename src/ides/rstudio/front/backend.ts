@@ -31,11 +31,11 @@ export interface BackendDeps {
 }
 
 /** The maximum length of a unix socket's path, in bytes. */
-const LONGEST_SOCKET = 107
+const MAX_SOCKET_PATH_BYTES = 107
 
 /** Throws if RStudio cannot create a socket at this path. */
 export function checkSocketPath(path: string): void {
-  if (Buffer.byteLength(path) <= LONGEST_SOCKET) return
+  if (Buffer.byteLength(path) <= MAX_SOCKET_PATH_BYTES) return
   throw new Error(
     `The path of its socket is too long. An administrator must set data.directory to a shorter path: ${path}`,
   )

@@ -13,7 +13,7 @@ import { CONNECTION_VARIABLE } from './shells.ts'
 import { startSshd } from './sshd.ts'
 
 /** The most connections of a session, including those that wait for their client. Each may keep 8 MB. */
-const MOST = 64
+const MAX_CONNECTIONS = 64
 
 interface Connection {
   readonly stream: ResumableStream
@@ -84,8 +84,10 @@ export class Connections {
     }
     if (known !== undefined || !/^\w{8,32}$/.test(id) || !PUBLIC_KEY.test(clientKey))
       throw new AtelierError('BAD_REQUEST')
-    if (this.#open.size >= MOST)
-      throw unavailable(`This session has ${MOST} SSH connections, which is the maximum.`)
+    if (this.#open.size >= MAX_CONNECTIONS)
+      throw unavailable(
+        `This session has ${MAX_CONNECTIONS} SSH connections, which is the maximum.`,
+      )
     const hostKey = privateKeyOf(Buffer.from(String(headers[SEED_HEADER]), 'hex'))
     return this.#start(id, { clientKey, hostKey, forwards })
   }

@@ -10,7 +10,7 @@ const PIECE = 65_536
  * The maximum number of unacknowledged responses, if the Launcher sends acknowledgements. The Launcher cancels a stream
  * that is too far ahead.
  */
-const UNACKNOWLEDGED_MOST = 32
+const MAX_UNACKNOWLEDGED = 32
 
 /** Sends the output that a request asks for, which may take as long as the job runs. Throws PluginError. */
 export interface OutputSource {
@@ -96,7 +96,7 @@ export class OutputResponse {
   }
 
   async #sendPiece(outputType: string, output: string, complete: boolean): Promise<void> {
-    while (this.#isPaced && this.#seqId - this.#acknowledged >= UNACKNOWLEDGED_MOST) {
+    while (this.#isPaced && this.#seqId - this.#acknowledged >= MAX_UNACKNOWLEDGED) {
       if (this.signal.aborted) return
       await new Promise<void>((resolve) => this.#waiting.push(resolve))
     }

@@ -13,7 +13,7 @@ const UP_AND_DOWN = new RegExp(`${ESCAPE}\\[A\\r*\\n`, 'g')
 const MAYBE_UP = new RegExp(`(?:${ESCAPE}\\[A\\r*)*(?:${ESCAPE}\\[?)?$`)
 /** How many progress bars below each other are recognised, and how many characters they need to move up. */
 const DEEPEST = 8
-const LONGEST_MOVE = 64
+const MAX_MOVE_LENGTH = 64
 
 /**
  * Decodes the output of a job, which arrives in pieces. It is UTF-8, but old files and programs may add text in
@@ -52,7 +52,7 @@ export class OutputDecoder {
     this.#held = ''
     if (!text.includes(ESCAPE)) return text
     for (let depth = 0; depth < DEEPEST; depth++) text = text.replaceAll(UP_AND_DOWN, '\r')
-    this.#held = MAYBE_UP.exec(text.slice(-LONGEST_MOVE))?.[0] ?? ''
+    this.#held = MAYBE_UP.exec(text.slice(-MAX_MOVE_LENGTH))?.[0] ?? ''
     return text.slice(0, text.length - this.#held.length)
   }
 }

@@ -21,7 +21,7 @@ import { env as ownEnvironment } from 'node:process'
 const TICKS_PER_SECOND = 100
 
 /** How many words of a command line are examined. */
-const MOST_WORDS = 100
+const MAX_WORDS = 100
 
 export const JOB_ID_VARIABLE = 'ATELIER_JOB_ID'
 
@@ -143,7 +143,7 @@ export function readProcessFacts(pid: number): ProcessFacts {
   return {
     name: readName(pid),
     words: read('cmdline')
-      .split('\0', MOST_WORDS)
+      .split('\0', MAX_WORDS)
       .filter((word) => word !== ''),
     directory: readGone(() => readlinkSync(`/proc/${pid}/cwd`)) ?? '',
     notebook: /(?:^|\0)JPY_SESSION_NAME=([^\0]*)/.exec(read('environ'))?.[1],
@@ -251,7 +251,7 @@ export type FindProcesses = () => readonly Process[]
 const LIMIT = 2_000
 /** The time between two checks in ms. It doubles up to the second value, because each check lists /proc. */
 const STEP = 20
-const LONGEST_STEP = 200
+const MAX_STEP = 200
 
 /**
  * Sends signals until no process is left. Each process gets SIGTERM once, and SIGKILL after two seconds. `killAtOnce`
@@ -300,7 +300,7 @@ export async function suspend(find: FindProcesses): Promise<void> {
 /** Yields the running time in ms, with increasing delays. */
 async function* checks(): AsyncGenerator<number> {
   const begin = runningTime()
-  for (let step = STEP; ; step = Math.min(2 * step, LONGEST_STEP)) {
+  for (let step = STEP; ; step = Math.min(2 * step, MAX_STEP)) {
     yield runningTime() - begin
     await delay(step)
   }

@@ -19,7 +19,7 @@ const VALUE_OPTIONS = new Set(['-W', '-X', '-r', '--require', '--import'])
 /** Servers that name their app as `module:attribute`. For other programs, such a word could be `user:password`. */
 const APP_SERVERS = /^(?:uvicorn|gunicorn|hypercorn|daphne|granian|waitress(?:-serve)?)$/
 const APP = /^[a-z_][\w.]*:[a-z_][\w.]*(?:\(\))?$/i
-const MOST_CHARACTERS = 120
+const MAX_CHARACTERS = 120
 
 /**
  * Returns a name by which users recognize their program, such as `streamlit app.py in sales`. Arguments can be secrets,
@@ -62,5 +62,5 @@ function shown(program: string, directory: string): string {
   const folder = posix.basename(directory)
   const title = folder === '' ? program : `${program} in ${folder}`
   // Terminals print the title.
-  return title.slice(0, MOST_CHARACTERS).replaceAll(/\p{C}/gu, '?')
+  return title.slice(0, MAX_CHARACTERS).replaceAll(/\p{C}/gu, '?')
 }

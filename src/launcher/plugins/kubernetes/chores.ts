@@ -15,7 +15,7 @@ import { isConflict, type Submission } from './submission.ts'
 
 /** How long the Launcher that submitted a job has to do its chores, before others do them, in ms. */
 const CHORES_OF_OTHERS = 5_000
-const LONGEST_PAUSE = 300_000
+const MAX_PAUSE = 300_000
 /**
  * How long a pod stays after its output is safe, in ms. All Launchers see the kept output by then. A client that has read a
  * longer output gets the time to store it, or to read it again after a crash.
@@ -87,7 +87,7 @@ export class Chores {
           log.debug({ err: error, job: id }, 'Cannot update a job in Kubernetes')
           // A lost node may never send a log. All other chores only need the API.
           const factor = next.chore === 'close' ? 2 ** failures++ : 1
-          await delay(Math.min(CHORES_OF_OTHERS * factor, LONGEST_PAUSE), undefined, { signal })
+          await delay(Math.min(CHORES_OF_OTHERS * factor, MAX_PAUSE), undefined, { signal })
         }
       }
     } catch {

@@ -6,7 +6,7 @@ type GpuType = KubernetesConfig['gpu_types'][string]
 
 const RESOURCE = 'nvidia.com/gpu'
 /** How many GPUs of one node to offer if the settings declare GPUs, but no number. */
-const USUAL_MOST = 8
+const DEFAULT_MAX_GPUS = 8
 
 /** Returns the GPUs that the settings declare for a queue. `limit` is the most that the user can have. */
 export function offeredGpus(
@@ -17,9 +17,9 @@ export function offeredGpus(
   if (limit === 0) return []
   if (Object.keys(config.gpu_types).length === 0) {
     const isDeclared = limit !== undefined || config.queues[queue]?.gpu_resource !== undefined
-    return isDeclared ? [{ type: '', max: limit ?? USUAL_MOST }] : []
+    return isDeclared ? [{ type: '', max: limit ?? DEFAULT_MAX_GPUS }] : []
   }
-  return typesIn(config, queue).map(([type, { max = limit ?? USUAL_MOST }]) => ({
+  return typesIn(config, queue).map(([type, { max = limit ?? DEFAULT_MAX_GPUS }]) => ({
     type,
     max: Math.min(max, limit ?? max),
   }))

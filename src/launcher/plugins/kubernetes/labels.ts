@@ -56,12 +56,12 @@ export function userLabels(user: string, cluster: string) {
 }
 
 /** The most characters of a user's name in that of a claim, which is also a label and so has at most 63. */
-const LONGEST = 32
+const MAX_LENGTH = 32
 
 /** Returns a user's name for the names of objects. A name that Kubernetes would refuse is simplified, and gets `--` and a hash. */
 export function simplifiedName(user: string): string {
   const words = user.toLowerCase().match(/[a-z0-9]+/g) ?? ['user']
-  const plain = words.join('-').slice(0, LONGEST).replace(/-$/, '')
+  const plain = words.join('-').slice(0, MAX_LENGTH).replace(/-$/, '')
   const hash = createHash('sha256').update(user).digest('hex').slice(0, 12)
   return plain === user ? user : `${plain}--${hash}`
 }

@@ -6,7 +6,7 @@ import { apiStatus, pageOf, watchLine } from './objects.ts'
 
 /** The shortest time between two watches, in ms, even if Kubernetes ends them at once. */
 const PAUSE = 1_000
-const LONGEST_PAUSE = 15_000
+const MAX_PAUSE = 15_000
 const PAGE = 500
 const GONE = 410
 
@@ -68,7 +68,7 @@ export class Watched<S extends ObjectSchema> {
         version = undefined
         if (!signal.aborted) this.#failed(error)
       }
-      const pause = Math.min(PAUSE * 2 ** Math.max(0, this.#failures - 1), LONGEST_PAUSE)
+      const pause = Math.min(PAUSE * 2 ** Math.max(0, this.#failures - 1), MAX_PAUSE)
       const rest = pause - (performance.now() - began)
       if (rest > 0) await delay(rest, undefined, { signal }).catch(() => {})
     }

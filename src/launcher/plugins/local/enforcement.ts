@@ -4,14 +4,14 @@ import type { Enforcement } from './job-directory.ts'
 
 const MIB = 2 ** 20
 /** The limit for each process counts reserved memory too, and Node 24 reserves over 512 MiB at its start. */
-const LEAST_FOR_IDE = 1024 * MIB
+const MIN_FOR_IDE = 1024 * MIB
 
 /** Raises the memory limit for each process of a session to what its IDE needs to start. */
 export function withRoomForIde(enforcement: Enforcement, tags: readonly string[]): Enforcement {
   const { remaining } = enforcement
   const isSession = tags.some((tag) => tag.startsWith('session:'))
   if (remaining.memoryBytes === null || !isSession) return enforcement
-  const memoryBytes = Math.max(remaining.memoryBytes, LEAST_FOR_IDE)
+  const memoryBytes = Math.max(remaining.memoryBytes, MIN_FOR_IDE)
   return { ...enforcement, remaining: { ...remaining, memoryBytes } }
 }
 

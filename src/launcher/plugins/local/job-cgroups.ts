@@ -9,7 +9,7 @@ import { type Limits, NO_LIMITS } from '../kit/job-record.ts'
 const ALMOST_ALL = 0.99
 /** Longer than a job takes to start. */
 const SETTLED_MS = 10_000
-const MOST_MOVES = 10
+const MAX_MOVES = 10
 
 /** Manages the cgroups of jobs with limits: one folder for each job and controller, which the job enters at its start. */
 export class JobCgroups {
@@ -175,7 +175,7 @@ function moveToLeaf(own: string): void {
   const leaf = join(own, OWN_LEAF)
   // A process may fork before it has moved.
   for (let round = 0; readOr(join(own, 'cgroup.procs'), '') !== ''; round++) {
-    if (round === MOST_MOVES) throw new Error(`The cgroup ${own} has processes that cannot move.`)
+    if (round === MAX_MOVES) throw new Error(`The cgroup ${own} has processes that cannot move.`)
     mkdirSync(leaf, { recursive: true })
     for (const pid of pidsIn(own)) moveInto(leaf, pid)
   }

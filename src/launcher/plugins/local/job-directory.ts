@@ -67,7 +67,7 @@ const BLANK = '   \n'
 /** Exists if the leader has found the disk full when the job failed. */
 const DISK_WAS_FULL = 'disk-was-full'
 /** A disk with less free space counts as full, also for the leader, because other jobs keep freeing a few blocks. */
-const LEAST_FREE_BYTES = 1024 * 1024
+const MIN_FREE_BYTES = 1024 * 1024
 
 /** The files of one job in `<scratch>/<id>/`, accessible only to us. Methods throw the errors of node:fs. */
 export class JobDirectory {
@@ -128,7 +128,7 @@ export class JobDirectory {
   /** Returns whether the file system of this directory has next to no space left for users, or had none at the job's end. */
   isDiskFull(): boolean {
     const { bavail, bsize } = statfsSync(dirname(this.path))
-    return bavail * bsize < LEAST_FREE_BYTES || this.#read(DISK_WAS_FULL) !== undefined
+    return bavail * bsize < MIN_FREE_BYTES || this.#read(DISK_WAS_FULL) !== undefined
   }
 
   /** Saves the limits that the leader applies to the job. */

@@ -16,7 +16,7 @@ export const KEPT_OUTPUT_BYTES = 1_048_576
 /** Holes in files consist of whole blocks. */
 const BLOCK = 4096
 /** How far to search for the end of a line, in bytes. */
-const LONGEST_LINE = 65_536
+const MAX_LINE_BYTES = 65_536
 
 /**
  * A file to which a job appends its output. Trimming punches a hole after its head, which frees the disk space without
@@ -123,7 +123,7 @@ async function holeEnd(file: FileHandle, first: number, size: number): Promise<n
 
 /** Returns the beginning of the next line after `position`, or `position` if no line ends nearby. */
 async function nextLine(file: FileHandle, position: number): Promise<number> {
-  const bytes = await readAt(file, position, LONGEST_LINE)
+  const bytes = await readAt(file, position, MAX_LINE_BYTES)
   return position + bytes.indexOf(10) + 1
 }
 

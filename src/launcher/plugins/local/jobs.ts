@@ -24,7 +24,7 @@ import { bootId, type Process } from '../kit/processes.ts'
 const CHECK_EVERY = 250
 /** More jobs than this take turns, but each job is checked within the second number of rounds. */
 const CHECKS_PER_ROUND = 50
-const MOST_ROUNDS = 8
+const MAX_ROUNDS = 8
 /** The time between two searches for expired jobs and leftovers, in ms. */
 const EXPIRE_EVERY = 60_000
 
@@ -269,6 +269,6 @@ export function dueJobs<Job extends Pick<LocalJob, 'isChanging'>>(
   jobs: readonly Job[],
   round: number,
 ): Job[] {
-  const rounds = Math.min(MOST_ROUNDS, Math.ceil(jobs.length / CHECKS_PER_ROUND))
+  const rounds = Math.min(MAX_ROUNDS, Math.ceil(jobs.length / CHECKS_PER_ROUND))
   return jobs.filter((job, place) => job.isChanging || place % rounds === round % rounds)
 }

@@ -5,8 +5,8 @@ import { errorMessage } from '../../../errors.ts'
 import { runningTime } from '../../../system/running-time.ts'
 
 /** Room for the files of a few jobs. */
-const LEAST_FREE_BYTES = 4 * 2 ** 20
-const LEAST_FREE_FILES = 100
+const MIN_FREE_BYTES = 4 * 2 ** 20
+const MIN_FREE_FILES = 100
 /** How long the file server of the homes may be silent, in ms. */
 const SILENT_MS = 10_000
 
@@ -15,11 +15,9 @@ export function diskProblem(folder: string): string | null {
   try {
     accessSync(folder, constants.W_OK)
     const { bavail, bsize, files, ffree } = statfsSync(folder)
-    if (bavail * bsize < LEAST_FREE_BYTES) return `The disk is full at ${folder}.`
+    if (bavail * bsize < MIN_FREE_BYTES) return `The disk is full at ${folder}.`
     // Some file systems do not count files.
-    return files > 0 && ffree < LEAST_FREE_FILES
-      ? `The disk has no free inodes at ${folder}.`
-      : null
+    return files > 0 && ffree < MIN_FREE_FILES ? `The disk has no free inodes at ${folder}.` : null
   } catch (error) {
     return `The Launcher cannot write to ${folder} (${errorMessage(error)}).`
   }

@@ -7,7 +7,7 @@ const ROUND_MS = 100
 /** How many rounds search after a change, because systemd creates a cgroup before it moves the process. */
 const AFTER_CHANGE = 10
 /** After this many rounds one searches anyway, because two changes may cancel each other out. */
-const MOST_ROUNDS = 50
+const MAX_ROUNDS = 50
 /** Users can create cgroups of any depth there. tmux needs three levels. */
 const DEEPEST = 4
 
@@ -46,7 +46,7 @@ export class UserScopes {
     const [counts = ''] = readOr(join(slice, 'cgroup.stat'), '').split('\n')
     this.#sinceChange = counts === this.#counts ? this.#sinceChange + 1 : 0
     this.#counts = counts
-    if (this.#sinceChange > AFTER_CHANGE && this.#sinceChange % MOST_ROUNDS !== 0) return
+    if (this.#sinceChange > AFTER_CHANGE && this.#sinceChange % MAX_ROUNDS !== 0) return
     const running = jobs().filter(({ record }) => record.status === 'Running')
     const before = this.#seen
     this.#seen = new Map()

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { SBATCH_OPTIONS } from '../../cluster-options.ts'
-import { parseArray, TASKS_MOST } from '../../job-array.ts'
+import { parseArray, MAX_TASKS } from '../../job-array.ts'
 import { invalidRequest, PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import type { Runs } from '../kit/batch-system.ts'
@@ -62,7 +62,7 @@ export function runsOf({ sbatch = [] }: Pick<Choices, 'sbatch'>): Runs | undefin
   if (array === undefined) return mayRequeue ? { tasks: [], mayRequeue } : undefined
   const spec = parseArray(array)
   if (spec !== undefined) return { tasks: spec.indices, mayRequeue }
-  const message = `--array must name at most ${TASKS_MOST} tasks, as in 1-9%2, not “${array}”.`
+  const message = `--array must name at most ${MAX_TASKS} tasks, as in 1-9%2, not “${array}”.`
   throw invalidRequest(message)
 }
 

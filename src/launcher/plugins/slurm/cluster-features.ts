@@ -22,7 +22,7 @@ const FRESH = 60_000
 const USABLE = 600_000
 /** How long the accounting database may take, in seconds. */
 const ACCOUNTING_SECONDS = 4
-const USERS_MOST = 1000
+const MAX_USERS = 1000
 
 const NOTHING: ClusterOffers = { queues: [], accounts: [], qos: [] }
 
@@ -127,7 +127,7 @@ export class ClusterFeatures {
       ? all.map((queue) => ({ ...queue, isDefault: queue.name === defaultQueue }))
       : all
     const offers = { ...associations, queues }
-    if (this.#known.size >= USERS_MOST) this.#known.clear()
+    if (this.#known.size >= MAX_USERS) this.#known.clear()
     this.#known.set(key, { offers, readAt: performance.now() })
     return offers
   }

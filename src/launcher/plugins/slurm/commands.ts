@@ -50,7 +50,7 @@ export function outcomeOf({ exitCode, timedOut, code, stdout, stderr }: Ended): 
   return { kind: NO_CONNECTION.test(verdict) ? 'unreached' : 'refused', message }
 }
 
-const MESSAGE_MOST = 1000
+const MAX_MESSAGE_LENGTH = 1000
 
 /** Returns what a successful sbatch printed about its job. Its errors are about slurm.conf, which users cannot change. */
 export function noticeOf(stderr: string): string {
@@ -69,7 +69,7 @@ function errorsOf(stderr: string): string {
   const sentences = explained.map((line, at) =>
     at === explained.length - 1 || /[.!?:,]$/.test(line) ? line : `${line}.`,
   )
-  return sentences.join(' ').slice(0, MESSAGE_MOST)
+  return sentences.join(' ').slice(0, MAX_MESSAGE_LENGTH)
 }
 
 /** How many commands run at the same time. More would only wait in Slurm's controller. */

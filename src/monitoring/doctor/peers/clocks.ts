@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { failed, ok, type Check } from '../check.ts'
 
 const factsBody = z.object({ now: z.number() })
-const MOST_MS = 5000
+const MAX_MS = 5000
 
 /** Checks that the clocks of all nodes agree, because nodes use them to verify requests from each other. */
 export const clocks: Check = {
@@ -16,7 +16,7 @@ export const clocks: Check = {
       // Compared at the time of arrival; the network delay is only a few ms.
       ahead: factsBody.parse(answer).now - Date.now(),
     }))
-    const wrong = reported.find(({ answer }) => Math.abs(answer?.ahead ?? 0) > MOST_MS)
+    const wrong = reported.find(({ answer }) => Math.abs(answer?.ahead ?? 0) > MAX_MS)
     if (wrong?.answer === undefined) return ok(`The clocks of all ${asked.covered} agree.`)
     const { ahead } = wrong.answer
     const seconds = Math.round(Math.abs(ahead) / 1000)

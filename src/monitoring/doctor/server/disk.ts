@@ -4,7 +4,7 @@ import { failed, ok, warning, type Check } from '../check.ts'
 import { runOwnScript } from '../users/run-script.ts'
 
 const MIB = 2 ** 20
-const LEAST = 200 * MIB
+const MIN_BYTES = 200 * MIB
 const SCARCE = 2048 * MIB
 /** Measures the nearest folder that exists. It is a script, because job output may be on a lost file server. */
 const MEASURE = `until [ -e "$1" ]; do set -- "$(dirname -- "$1")"; done; stat -f -c '%a %S %c %d\n%n' -- "$1"`
@@ -42,7 +42,7 @@ export const disk: Check = {
     }
     const says = `${Math.round(least.bytes / MIB)} MiB free at ${least.path}`
     const mend = `Free some space, or move data.directory to a larger disk. To find large folders, run: du -xhd2 ${least.path} | sort -h | tail`
-    if (least.bytes < LEAST) return failed(`Only ${says}, so sessions cannot start.`, mend)
+    if (least.bytes < MIN_BYTES) return failed(`Only ${says}, so sessions cannot start.`, mend)
     if (least.bytes < SCARCE) return warning(`Only ${says}.`, mend)
     return ok(`${says}.`)
   },

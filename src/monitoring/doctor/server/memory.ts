@@ -4,8 +4,8 @@ import { failed, ok, warning, type Check } from '../check.ts'
 
 const GIB = 2 ** 30
 /** Enough for Atelier, its database and one session with a small computation. */
-const LEAST = 1.5 * GIB
-const LEAST_FREE = 0.5 * GIB
+const MIN_BYTES = 1.5 * GIB
+const MIN_FREE = 0.5 * GIB
 
 /** Free memory includes what the kernel can reclaim. */
 export const memory: Check = {
@@ -15,13 +15,13 @@ export const memory: Check = {
   async run() {
     const [all, free] = [totalmem(), freemem()]
     const says = `${formatCount(availableParallelism(), 'processor')}, ${gib(all)} memory, ${gib(free)} free`
-    if (free < LEAST_FREE) {
+    if (free < MIN_FREE) {
       return failed(
         `${says}: the next session may cause the kernel to kill programs.`,
         'To see the largest processes, run: ps -eo user,rss,args --sort=-rss | head. Stop sessions, or limit them with limits."*".memory_mib.',
       )
     }
-    if (all < LEAST)
+    if (all < MIN_BYTES)
       return warning(`${says}: less than recommended.`, 'Give this server 2 GiB or more.')
     return ok(`${says}.`)
   },

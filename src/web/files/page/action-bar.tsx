@@ -10,7 +10,7 @@ import type { FileChanges } from './use-file-changes.ts'
 import type { Selection } from './use-selection.ts'
 
 /** Each entry is a download of its own, and users cannot cancel those that have not begun. */
-const DOWNLOADS_MOST = 100
+const MAX_DOWNLOADS = 100
 
 /**
  * The actions for the selected files, or else the result of the last change. The bar is always there and has one height,
@@ -84,7 +84,7 @@ function removedText(names: readonly string[]): string {
 }
 
 function download(entries: readonly FileEntry[]): void {
-  if (entries.length <= DOWNLOADS_MOST) return void downloadAll(entries)
-  const advice = `Select at most ${DOWNLOADS_MOST} files, or choose “Use this folder”, then “Download as ZIP”.`
+  if (entries.length <= MAX_DOWNLOADS) return void downloadAll(entries)
+  const advice = `Select at most ${MAX_DOWNLOADS} files, or choose “Use this folder”, then “Download as ZIP”.`
   showProblem('These are too many downloads', new Error(advice))
 }

@@ -16,7 +16,7 @@ import styles from './page.module.css'
 import { moveFiles, report } from './use-file-changes.ts'
 
 /** How many entries are shown. */
-const MOST = 200
+const MAX_ENTRIES = 200
 
 /** The removed files and folders, which can be restored or deleted for good. */
 export function BinDialog({
@@ -89,7 +89,7 @@ function Bin({ near, onChanged }: { near: string | null; onChanged: () => void }
   return (
     <Stack>
       <ul className={styles['bin']}>
-        {entries.slice(0, MOST).map((entry) => (
+        {entries.slice(0, MAX_ENTRIES).map((entry) => (
           <li key={entry.path}>
             <span className={styles['binName']}>
               {entry.name}
@@ -119,7 +119,9 @@ function Bin({ near, onChanged }: { near: string | null; onChanged: () => void }
           </li>
         ))}
       </ul>
-      {entries.length > MOST && <Text c="dimmed">And {entries.length - MOST} older ones.</Text>}
+      {entries.length > MAX_ENTRIES && (
+        <Text c="dimmed">And {entries.length - MAX_ENTRIES} older ones.</Text>
+      )}
       <Group justify="flex-end">
         <Button variant="default" disabled={move.isPending} onClick={() => setAsked(entries)}>
           Empty bin…

@@ -6,7 +6,7 @@ import { useServices } from '../../api/services.tsx'
 export const PAGE_ENTRIES = 200
 
 /** The API returns at most this many entries in one request. */
-const MOST_ENTRIES = 2000
+const MAX_ENTRIES = 2000
 
 /** What to list, and in which order. */
 export interface FolderView extends Omit<FolderQuery, 'path' | 'offset' | 'limit'> {
@@ -52,7 +52,7 @@ export async function allEntries(
 ): Promise<readonly FileEntry[]> {
   const all: FileEntry[] = []
   for (let page = 0; ; page++) {
-    const address = `/files?${queryOf(view, page, MOST_ENTRIES)}`
+    const address = `/files?${queryOf(view, page, MAX_ENTRIES)}`
     const { entries, more } = await api.request<FolderPage>('GET', address)
     all.push(...entries)
     if (!more) return all

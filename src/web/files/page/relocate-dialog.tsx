@@ -25,7 +25,7 @@ const WORDS = {
 } as const
 
 /** How many of the names that exist already are shown. */
-const NAMES_MOST = 5
+const MAX_NAMES = 5
 
 type Attempt = Omit<Relocation, 'paths'> & { readonly entries: readonly Place[] }
 
@@ -126,8 +126,8 @@ function Conflict({
   onChoice: (ifExists: Relocation['ifExists']) => void
   onSkip: () => void
 }): ReactNode {
-  const names = entries.slice(0, NAMES_MOST).map(({ name }) => name)
-  const more = entries.length > NAMES_MOST ? ` and ${entries.length - NAMES_MOST} more` : ''
+  const names = entries.slice(0, MAX_NAMES).map(({ name }) => name)
+  const more = entries.length > MAX_NAMES ? ` and ${entries.length - MAX_NAMES} more` : ''
   return (
     <>
       <Text role="alert" style={{ overflowWrap: 'anywhere' }}>
@@ -156,9 +156,8 @@ function Conflict({
 function showNotes(items: readonly Moved[]): void {
   const notes = items.flatMap(({ note }) => note ?? [])
   if (notes.length === 0) return
-  const more =
-    notes.length > NAMES_MOST ? ` There are ${notes.length - NAMES_MOST} more notes.` : ''
-  const message = notes.slice(0, NAMES_MOST).join(' ') + more
+  const more = notes.length > MAX_NAMES ? ` There are ${notes.length - MAX_NAMES} more notes.` : ''
+  const message = notes.slice(0, MAX_NAMES).join(' ') + more
   notifications.show({ title: 'About this move', message, autoClose: false })
 }
 

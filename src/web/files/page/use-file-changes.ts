@@ -7,7 +7,7 @@ import { summarizeProblems } from './problem-summary.ts'
 import { FOLDERS } from './folder-query.ts'
 
 /** The API accepts this many paths in one request. */
-const PATHS_MOST = 500
+const MAX_PATHS = 500
 
 /** The last removed files, which can be brought back. */
 interface Removed {
@@ -112,8 +112,8 @@ export async function moveFiles(
   more: { readonly forGood?: boolean } | Omit<Relocation, 'paths'> = {},
 ): Promise<readonly Moved[]> {
   const all: Moved[] = []
-  for (let from = 0; from < paths.length; from += PATHS_MOST) {
-    const body = { paths: paths.slice(from, from + PATHS_MOST), ...more }
+  for (let from = 0; from < paths.length; from += MAX_PATHS) {
+    const body = { paths: paths.slice(from, from + MAX_PATHS), ...more }
     const { items } = await api.request<{ items: readonly Moved[] }>(
       'POST',
       `/files/${operation}`,

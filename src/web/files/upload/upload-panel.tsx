@@ -8,7 +8,7 @@ import styles from '../page/page.module.css'
 import { isRunning, type Upload, type UploadQueue } from './upload-queue.ts'
 
 /** How many uploads are shown one by one. */
-const MOST = 20
+const MAX_UPLOADS = 20
 
 export function UploadPanel({
   uploads,
@@ -76,11 +76,11 @@ export function UploadPanel({
         </Group>
       )}
       <ul className={styles['uploadList']}>
-        {shown.slice(0, MOST).map((upload) => (
+        {shown.slice(0, MAX_UPLOADS).map((upload) => (
           <UploadRow key={upload.key} upload={upload} queue={queue} />
         ))}
       </ul>
-      {shown.length > MOST && <Hint>And {shown.length - MOST} more</Hint>}
+      {shown.length > MAX_UPLOADS && <Hint>And {shown.length - MAX_UPLOADS} more</Hint>}
     </section>
   )
 }

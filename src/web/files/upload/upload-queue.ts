@@ -24,7 +24,7 @@ export interface Upload {
 const AT_ONCE = 3
 /** Proxies may limit the size or time of a request, and a lost connection costs at most this much on the way. */
 const PART_BYTES = 32 * 1024 * 1024
-const LONGEST_PAUSE_MS = 15_000
+const MAX_PAUSE_MS = 15_000
 const FILE_CHANGED =
   'This file was changed or removed on your computer during the upload. Choose it again.'
 /** Errors that pass: no connection, too many requests, a server that restarts. */
@@ -171,7 +171,7 @@ export class UploadQueue {
         offset = null
         failures += 1
         if (isPassing) this.#change(item, { state: 'reconnecting' })
-        await pause(Math.min(LONGEST_PAUSE_MS, 500 * 2 ** failures))
+        await pause(Math.min(MAX_PAUSE_MS, 500 * 2 ** failures))
       }
     }
   }

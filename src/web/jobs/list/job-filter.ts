@@ -32,7 +32,7 @@ export const NO_FILTER: JobFilter = {
   user: null,
 }
 
-const TEXT_LENGTH_MOST = 200
+const MAX_TEXT_LENGTH = 200
 const PAGE = 50
 
 /** Parses the query of a page, such as `q=model&state=ended&cluster=hpc`; ignores unknown parts. */
@@ -40,7 +40,7 @@ export function parseFilter(query: string): JobFilter {
   const parameters = new URLSearchParams(query)
   const state = parameters.get('state')?.toLowerCase()
   return {
-    text: (parameters.get('q') ?? '').slice(0, TEXT_LENGTH_MOST),
+    text: (parameters.get('q') ?? '').slice(0, MAX_TEXT_LENGTH),
     state: STATE_FILTERS.find((each) => each.toLowerCase() === state) ?? null,
     cluster: textOrNull(parameters.get('cluster')),
     days: AGES.find((each) => String(each) === parameters.get('days')) ?? null,
@@ -102,7 +102,7 @@ function statesOf(state: JobFilter['state']): readonly JobState[] {
 }
 
 function textOrNull(value: string | null): string | null {
-  return value === null || value === '' ? null : value.slice(0, TEXT_LENGTH_MOST)
+  return value === null || value === '' ? null : value.slice(0, MAX_TEXT_LENGTH)
 }
 
 function queryOf(fields: Readonly<Record<string, string | null>>): string {

@@ -102,7 +102,7 @@ export async function nobodyNotices(t: Test, troubles: readonly Trouble[]): Prom
     'the sessions are the same',
   )
   for (const { name, sockets } of fronts) {
-    const away = Math.max(...sockets.map(({ longestAway }) => longestAway))
+    const away = Math.max(...sockets.map(({ maxAwayMs }) => maxAwayMs))
     const refused = sockets.reduce((sum, socket) => sum + socket.refused, 0)
     t.comment(
       `${name}: WebSockets were closed for ${away.toFixed(0)} ms at most, refused ${refused}`,

@@ -21,7 +21,7 @@ const RETRY_AFTER = 250
 /** After so many attempts, the file must be on the compute node only. */
 const TRIES_HERE = 12
 /** The longest pause if the compute node does not have the file either, in ms. Each attempt is work for the batch system. */
-const LONGEST_PAUSE = 30_000
+const MAX_PAUSE = 30_000
 
 export interface StreamDeps {
   readonly system: Pick<BatchSystem, 'inside' | 'idVariable'>
@@ -112,7 +112,7 @@ export class JobOutput implements OutputSource {
           const text = decoder.write(bytes)
           if (text !== '') yield text
         }
-        if (isAway) pause = Math.min(2 * pause, LONGEST_PAUSE)
+        if (isAway) pause = Math.min(2 * pause, MAX_PAUSE)
         if (!isLast) await delay(pause, undefined, { signal: end.signal }).catch(() => {})
       }
     } finally {

@@ -34,7 +34,7 @@ export type CreateSystem = (
 
 const HOUR = 3_600_000
 const POLL_SECONDS = '2'
-const LEAST_POLL_SECONDS = 0.1
+const MIN_POLL_SECONDS = 0.1
 
 /** Runs jobs on a batch system for a Launcher until its requests end. Throws for invalid settings and requests. */
 export async function serveBatchSystem(
@@ -76,8 +76,8 @@ export async function serveBatchSystem(
 /** Returns the pause between two looks while jobs are likely to change, in ms. Throws a PluginConfigError. */
 export function pollInterval(settings: ReadonlyMap<string, string>): number {
   const value = settings.get('poll-interval-seconds') || POLL_SECONDS
-  if (Number(value) >= LEAST_POLL_SECONDS && Number(value) <= 3600) return Number(value) * 1000
-  const message = `poll-interval-seconds must be a number from ${LEAST_POLL_SECONDS} to 3600, not “${value}”.`
+  if (Number(value) >= MIN_POLL_SECONDS && Number(value) <= 3600) return Number(value) * 1000
+  const message = `poll-interval-seconds must be a number from ${MIN_POLL_SECONDS} to 3600, not “${value}”.`
   throw invalidConfig(message)
 }
 

@@ -1,6 +1,6 @@
 import { join, resolve } from 'node:path'
 import { z } from 'zod'
-import { jobTask, TASKS_MOST } from '../../../job-array.ts'
+import { jobTask, MAX_TASKS } from '../../../job-array.ts'
 import type { SubmittedJob } from '../../../service/plugin-requests.ts'
 import type { Account, BatchJob, ListedJob } from '../batch-system.ts'
 import { type JobRecord, jobRecord, newRecord } from '../job-record.ts'
@@ -33,7 +33,7 @@ export const recordFields = jobRecord.extend({
   grantedSeconds: z.number().nullable().default(null),
   /** Missing if the job's script begins just once. */
   runs: z
-    .object({ tasks: z.array(z.int().min(0)).max(TASKS_MOST).readonly(), mayRequeue: z.boolean() })
+    .object({ tasks: z.array(z.int().min(0)).max(MAX_TASKS).readonly(), mayRequeue: z.boolean() })
     .optional(),
   /** The last known states of an array's tasks. */
   tasks: z.array(jobTask).readonly().optional(),

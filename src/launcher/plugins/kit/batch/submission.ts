@@ -9,7 +9,7 @@ import { accountOf, type BatchRecord, LOST, newBatchRecord } from './record.ts'
 import { batchVariables, VARIABLES_FILE } from '../start/batch-script.ts'
 
 /** How often a Launcher repeats the submission of a job that the batch system has lost or has not confirmed. */
-const REPEATS_MOST = 3
+const MAX_REPEATS = 3
 /** How long to wait for another Launcher that is submitting the same job, in ms. */
 const OTHER_LAUNCHER_MS = 1000
 
@@ -103,7 +103,7 @@ export class JobSubmission {
     const change = { attempt, batchId: LOST, isOwn: true, resubmissions: job.resubmissions + 1 }
     jobs.change(job.id, change)
     const request = parseSubmission(stored)
-    if (request === undefined || job.resubmissions >= REPEATS_MOST) {
+    if (request === undefined || job.resubmissions >= MAX_REPEATS) {
       return `${system.name} has lost the job before it began. Submit it again.`
     }
     log.warn({ job: job.id }, `${system.name} has lost a job before it began; submitting it again`)
@@ -122,9 +122,9 @@ export class JobSubmission {
     const { system, folders, jobs, poller, log } = this.#deps
     const { id } = record
     if (await this.#isKnown(id)) return
-    if ((this.#unanswered.get(id) ?? 0) > REPEATS_MOST) {
+    if ((this.#unanswered.get(id) ?? 0) > MAX_REPEATS) {
       this.#unanswered.delete(id)
-      const message = `${system.name} has not confirmed the job after ${REPEATS_MOST + 1} attempts. Submit it again later.`
+      const message = `${system.name} has not confirmed the job after ${MAX_REPEATS + 1} attempts. Submit it again later.`
       throw invalidRequest(message)
     }
     const content = { description: describeJob(record), submission: JSON.stringify(request) }
