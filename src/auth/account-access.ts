@@ -45,12 +45,15 @@ export interface RoleRules {
 }
 
 /** Whether a user has access, and with which role. */
-export type AccountStanding =
+export type AccountAdmission =
   | { readonly admitted: true; readonly role: Role }
   | { readonly admitted: false; readonly why: string }
 
 /** Applies the rules to an account; undefined means that the account does not exist. */
-export function standingOf(found: FoundAccount | undefined, rules: RoleRules): AccountStanding {
+export function evaluateAccount(
+  found: FoundAccount | undefined,
+  rules: RoleRules,
+): AccountAdmission {
   if (found === undefined) return refused('This account does not exist on this system.')
   if (found.uid < rules.minimumUid) {
     return refused('System accounts may not sign in here.')
@@ -72,7 +75,7 @@ export function groupRefusal(
   return `Only members of the group ${names} may sign in here.`
 }
 
-function refused(why: string): AccountStanding {
+function refused(why: string): AccountAdmission {
   return { admitted: false, why }
 }
 
@@ -118,17 +121,17 @@ export class AccountCache {
    * Returns the user's access and role, at most a minute old. Throws NAME_SERVICE_UNAVAILABLE if the name service does
    * not answer and there is no valid earlier result.
    */
-  async of(user: string): Promise<AccountStanding> {
-    return this.#standing(user, STALE_MS)
+  async of(user: string): Promise<AccountAdmission> {
+    return this.#admission(user, STALE_MS)
   }
 
   /** Like `of`, but at most 20 s old. */
-  async check(user: string): Promise<AccountStanding> {
-    return this.#standing(user, FRESH_MS)
+  async check(user: string): Promise<AccountAdmission> {
+    return this.#admission(user, FRESH_MS)
   }
 
   /** Like `of`, after a new lookup. If the name service does not answer, the last result counts. */
-  async lookUpNow(user: string): Promise<AccountStanding> {
+  async lookUpNow(user: string): Promise<AccountAdmission> {
     if (this.#deps.rules().onlyUser === undefined && this.#now() >= this.#silentUntil) {
       const reading = this.#read(user)
       const known = this.#known.get(user)
@@ -156,12 +159,12 @@ export class AccountCache {
     this.#reading.clear()
   }
 
-  async #standing(user: string, enough: number): Promise<AccountStanding> {
+  async #admission(user: string, enough: number): Promise<AccountAdmission> {
     const rules = this.#deps.rules()
     if (rules.onlyUser !== undefined) {
       return { admitted: true, role: user === rules.onlyUser ? 'administrator' : 'user' }
     }
-    return standingOf((await this.#account(user, enough)).found, rules)
+    return evaluateAccount((await this.#account(user, enough)).found, rules)
   }
 
   async #account(user: string, enough: number): Promise<Known> {

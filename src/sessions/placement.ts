@@ -18,7 +18,7 @@ import { isFinal, type Session } from './session.ts'
  * Whether a node can start work. A demoted node comes after all others. On trial, it competes with them for one session
  * at a time. An unhealthy node starts nothing.
  */
-export interface Standing {
+export interface PlacementHealth {
   readonly state: 'healthy' | 'on-trial' | 'demoted' | 'unhealthy'
   readonly reason: string | null
 }
@@ -44,7 +44,7 @@ interface PlacementDeps {
   /** Returns the draining nodes that take what no other node accepts, best first. With `mayWait`, all that have a deadline. */
   readonly lastResorts?: (mayWait: boolean) => readonly string[]
   /** Without it, all nodes are healthy. */
-  readonly standing?: (node: string) => Standing
+  readonly health?: (node: string) => PlacementHealth
   readonly gpus?: Pick<GpuPool, 'requiredGpus' | 'rooms'>
   readonly strategy: PlacementStrategy
   /** If set, this program chooses first. The strategy is the fallback if the program fails. */
@@ -196,7 +196,7 @@ export class Placement {
     // Only work that still has its second try can be a trial.
     const isTrial = isLocalSession && !isMove
     const isTrusted = ({ name }: Member) => {
-      const state = this.#deps.standing?.(name).state ?? 'healthy'
+      const state = this.#deps.health?.(name).state ?? 'healthy'
       return state === 'healthy' || (state === 'on-trial' && isTrial && !this.#isStarting(name))
     }
     const canStart = (member: Member) => !this.#isUnhealthy(member)
@@ -205,7 +205,7 @@ export class Placement {
   }
 
   #isUnhealthy({ name }: Member): boolean {
-    return this.#deps.standing?.(name).state === 'unhealthy'
+    return this.#deps.health?.(name).state === 'unhealthy'
   }
 
   #isStarting(name: string): boolean {
@@ -251,7 +251,7 @@ export class Placement {
   }
 
   #cannotStart(node: string): AtelierError {
-    const reason = this.#deps.standing?.(node).reason ?? ''
+    const reason = this.#deps.health?.(node).reason ?? ''
     const message = `The server ${node} cannot start sessions. ${reason} Please tell an administrator.`
     return new AtelierError('NO_NODE', message)
   }

@@ -4,7 +4,7 @@ import {
   accountCache,
   type FoundAccount,
   type RoleRules,
-  standingOf,
+  evaluateAccount,
 } from '../../src/auth/account-access.ts'
 import { recordLostGroups } from '../../src/audit/lost-groups.ts'
 import type { Config } from '../../src/config.ts'
@@ -61,7 +61,7 @@ t.test('decides whether an account may sign in, and with which role', (t) => {
     ],
   ]
   for (const [what, found, more, outcome] of cases) {
-    const standing = standingOf(found, { ...rules, ...more })
+    const standing = evaluateAccount(found, { ...rules, ...more })
     t.match(standing.admitted ? standing.role : standing.why, outcome, what)
     t.equal(standing.admitted, typeof outcome === 'string', what)
   }

@@ -1,7 +1,7 @@
 import t, { type Test } from 'tap'
 import type { AuditEvent } from '../../src/audit/audit-event.ts'
 import { Arrivals, type ProviderProof } from '../../src/auth/arrivals.ts'
-import type { UserStanding } from '../../src/auth/users/user-access.ts'
+import type { UserAdmission } from '../../src/auth/users/user-access.ts'
 import { OPERATOR, type User } from '../../src/auth/users/user.ts'
 import { AtelierError } from '../../src/errors.ts'
 import { useDirectory } from './fixtures/directory.ts'
@@ -18,7 +18,7 @@ const proof: ProviderProof = {
 const NO_GROUP = { admitted: false, why: 'Not in the group.' } as const
 
 interface Situation {
-  readonly standing?: UserStanding
+  readonly standing?: UserAdmission
   /** The person to whom the name belongs before the sign-in. An `earlier` one has been unbound. */
   readonly owner?: 'none' | 'same' | 'other' | 'earlier'
   readonly hasAccount?: boolean
@@ -130,7 +130,7 @@ t.test('a refused person keeps a name only if it was theirs before', async (t) =
 
 t.test('missing claims explain a refusal by the groups, but not a lock', async (t) => {
   const missingClaims = new AtelierError('SIGN_IN_UNAVAILABLE')
-  const attempt = (standing: UserStanding) =>
+  const attempt = (standing: UserAdmission) =>
     stage(t, { standing }).arrivals.fromProvider({ ...proof, missingClaims }, by('openid'))
   await t.rejects(attempt(NO_GROUP), { code: 'SIGN_IN_UNAVAILABLE' })
   await t.rejects(attempt({ ...NO_GROUP, obstacle: 'locked' }), { code: 'ACCOUNT_REFUSED' })

@@ -42,7 +42,7 @@ class World {
       store: { insert: async () => {}, find: async () => undefined, list: async () => [] },
       onSignedOut: ({ user }) => this.signIns.closeSignedOut(user),
     }),
-    accounts: { of: (user) => this.#standing(user), check: (user) => this.#standing(user) },
+    accounts: { of: (user) => this.#admission(user), check: (user) => this.#admission(user) },
     lifetimes: () => ({ idle: 2 * HOUR, absolute: 24 * HOUR }),
     proxiedUser: () => ({ kind: 'none' }),
     now: () => this.now,
@@ -109,7 +109,7 @@ class World {
     this.sharing.check(this.session)
   }
 
-  async #standing(user: string) {
+  async #admission(user: string) {
     return this.refused.has(user)
       ? ({ admitted: false, why: 'Locked.' } as const)
       : ({ admitted: true, role: 'user' } as const)

@@ -8,7 +8,7 @@ import { SignInCookie } from '../../src/auth/credentials.ts'
 import { SessionAccess } from '../../src/auth/session-access.ts'
 import { EndSignIns, SignIns } from '../../src/auth/sign-ins.ts'
 import type { ProxiedUser } from '../../src/auth/clients.ts'
-import type { AccountStanding } from '../../src/auth/account-access.ts'
+import type { AccountAdmission } from '../../src/auth/account-access.ts'
 import { SignOuts } from '../../src/auth/sign-outs.ts'
 import { AtelierError } from '../../src/errors.ts'
 import { session } from '../fixtures/sessions/session.ts'
@@ -25,7 +25,7 @@ class World {
   failure: Error | undefined
   lifetimes = { idle: 2 * HOUR, absolute: 24 * HOUR }
   proxied: ProxiedUser = { kind: 'none' }
-  readonly standings = new Map<string, AccountStanding>([
+  readonly standings = new Map<string, AccountAdmission>([
     ['ann', { admitted: true, role: 'administrator' }],
     ['bob', { admitted: true, role: 'user' }],
   ])
@@ -39,7 +39,7 @@ class World {
   readonly spelled: string[] = []
 
   constructor(more: Partial<ConstructorParameters<typeof SignIns>[0]> = {}) {
-    const of = async (user: string): Promise<AccountStanding> => {
+    const of = async (user: string): Promise<AccountAdmission> => {
       if (this.failure !== undefined) throw this.failure
       return this.standings.get(user) ?? { admitted: false, why: 'Nobody.' }
     }
@@ -356,7 +356,7 @@ t.test('the task looks up only users with connections, 50 at a time', async (t) 
   const checked: string[] = []
   let release = () => {}
   const held = new Promise<void>((resolve) => (release = resolve))
-  const check = async (user: string): Promise<AccountStanding> => {
+  const check = async (user: string): Promise<AccountAdmission> => {
     checked.push(user)
     await held
     return { admitted: true, role: 'user' }

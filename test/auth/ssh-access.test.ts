@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import t from 'tap'
 import type { AuditEvent } from '../../src/audit/audit-event.ts'
-import type { AccountStanding } from '../../src/auth/account-access.ts'
+import type { AccountAdmission } from '../../src/auth/account-access.ts'
 import type { ApiToken } from '../../src/auth/api-token.ts'
 import { newBearerToken, tokenFingerprint } from '../../src/auth/bearer.ts'
 import { SshAccess } from '../../src/auth/ssh-access.ts'
@@ -19,7 +19,7 @@ const request = (query = 'stream=a', authorization = `Bearer ${SECRET}`) =>
 function newNode() {
   const node = {
     token: { id: 't1', user: 'ada', scopes: ['ssh'] } as Partial<ApiToken> | Error,
-    standing: { admitted: true, role: 'user' } as AccountStanding,
+    standing: { admitted: true, role: 'user' } as AccountAdmission,
     session: { id: 's1', user: 'ada', epoch: 3, state: 'Active' } as Partial<Session> | undefined,
     limits: {} as Partial<UserLimits> | Error,
     isRemembered: false,

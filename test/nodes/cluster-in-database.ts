@@ -11,7 +11,7 @@ import { memberOf } from '../cluster/cluster-of.ts'
 import { sharedDatabase } from '../fixtures/database.ts'
 import { sessionsOn } from '../fixtures/sessions/sessions-on.ts'
 import { silent } from '../fixtures/silent-log.ts'
-import { standingOf } from '../../src/nodes/health/node-health.ts'
+import { placementHealth } from '../../src/nodes/health/node-health.ts'
 import { hasRoomToMove } from '../../src/nodes/maintenance/room-to-move.ts'
 import { DeadServers } from '../../src/nodes/recovery/dead-servers.ts'
 import type { GpuRequest } from '../../src/sessions/gpu-pool.ts'
@@ -47,11 +47,11 @@ export async function clusterOf(t: Test, ...names: string[]) {
     externalClusters: { isShared: (cluster) => cluster === 'Slurm' },
   })
   const lastResorts = (mayWait: boolean) => maintenance.lastResorts(mayWait)
-  const standing = (name: string) => standingOf(nodes.get(name), nodes.now())
+  const standing = (name: string) => placementHealth(nodes.get(name), nodes.now())
   const { sessions, sessionCache, placement } = sessionsOn(store, {
     members,
     lastResorts,
-    standing,
+    health: standing,
   })
   const unfinished = new RunningJobs()
   const shared = { nodes, maintenance, sessionCache, log: silent }

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { ROLES } from '../../auth/account-access.ts'
-import type { UserStanding } from '../../auth/users/user-access.ts'
+import type { UserAdmission } from '../../auth/users/user-access.ts'
 import { isFormerName, NO_ACCOUNT, OBSTACLES, type User } from '../../auth/users/user.ts'
 import { optionalText, textOrNull, time } from '../answer-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
@@ -77,9 +77,9 @@ export type UserJson = DeepReadonly<z.input<typeof userResponse>>
 
 export type UserDetailsJson = DeepReadonly<z.input<typeof userDetailsResponse>>
 
-/** What is known about a user beside the row. `standing` is undefined if the name service does not answer. */
+/** What is known about a user beside the row. `admission` is undefined if the name service does not answer. */
 interface UserFacts {
-  readonly standing: UserStanding | undefined
+  readonly admission: UserAdmission | undefined
   readonly accessEnd: Date | null
   readonly warning: string | null
   readonly lastActive: Date | null
@@ -87,13 +87,13 @@ interface UserFacts {
 }
 
 export function userJson(user: User, facts: UserFacts): UserJson {
-  const { standing, accessEnd, warning, lastActive, counts } = facts
+  const { admission, accessEnd, warning, lastActive, counts } = facts
   const { name, uid, person, alias, lock, signedInBy } = user
   return {
     name,
-    access: isFormerName(name) ? 'former' : accessOf(user, standing),
-    refusal: standing?.admitted === false ? standing.why : null,
-    role: standing?.admitted === true ? standing.role : null,
+    access: isFormerName(name) ? 'former' : accessOf(user, admission),
+    refusal: admission?.admitted === false ? admission.why : null,
+    role: admission?.admitted === true ? admission.role : null,
     uid: uid === NO_ACCOUNT ? null : uid,
     issuer: person?.issuer ?? null,
     subject: person?.subject ?? null,
@@ -104,13 +104,13 @@ export function userJson(user: User, facts: UserFacts): UserJson {
     signedInBy,
     confirmedAt: user.confirmedAt?.toISOString() ?? null,
     accessEndsAt: accessEnd?.toISOString() ?? null,
-    warning: standing?.admitted === true ? warning : null,
+    warning: admission?.admitted === true ? warning : null,
     lock: lock && { ...lock, at: lock.at.toISOString() },
     counts,
   }
 }
 
-function accessOf({ lock }: User, standing: UserStanding | undefined): UserJson['access'] {
+function accessOf({ lock }: User, standing: UserAdmission | undefined): UserJson['access'] {
   if (standing === undefined) return lock === null ? 'unknown' : 'locked'
   return standing.admitted ? 'admitted' : (standing.obstacle ?? 'refused')
 }

@@ -161,7 +161,7 @@ export async function detailsOf(
   }
   return {
     ...userJson(user, {
-      standing,
+      admission: standing,
       accessEnd: accounts.accessEnd(user.name),
       warning: accounts.warningOf(user),
       lastActive,

@@ -2,7 +2,7 @@ import type { Config } from '../../config.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Log } from '../../log.ts'
 import type { Task } from '../../system/task.ts'
-import type { AccountCache, AccountStanding } from '../account-access.ts'
+import type { AccountCache, AccountAdmission } from '../account-access.ts'
 import { UNCONFIRMED, whyUnconfirmed } from './confirmations.ts'
 import type { KnownUsers } from './known-users.ts'
 import {
@@ -19,7 +19,7 @@ import {
 } from './user.ts'
 
 /** Whether a user has access. `obstacle` is missing if the rules for accounts refuse the user. */
-export type UserStanding = AccountStanding & { readonly obstacle?: Obstacle }
+export type UserAdmission = AccountAdmission & { readonly obstacle?: Obstacle }
 
 interface UserAccessDeps {
   readonly accounts: Pick<AccountCache, 'of' | 'check' | 'lookUpNow' | 'found'>
@@ -48,17 +48,17 @@ export class UserAccess implements Task {
   }
 
   /** Returns the user's access and role. The account may be a minute old. Throws NAME_SERVICE_UNAVAILABLE. */
-  async of(name: string): Promise<UserStanding> {
+  async of(name: string): Promise<UserAdmission> {
     return this.#bound(name, 'of')
   }
 
   /** Like `of`, with an account that is at most 20 s old. */
-  async check(name: string): Promise<UserStanding> {
+  async check(name: string): Promise<UserAdmission> {
     return this.#bound(name, 'check')
   }
 
   /** Like `of`, but does not bind the name. With `lookUpNow`, it looks the account up first. */
-  async judge(name: string, how: 'of' | 'check' | 'lookUpNow' = 'of'): Promise<UserStanding> {
+  async judge(name: string, how: 'of' | 'check' | 'lookUpNow' = 'of'): Promise<UserAdmission> {
     if (name === OPERATOR) return { admitted: true, role: 'administrator' }
     if (isFormerName(name))
       return { admitted: false, why: 'This name only holds the data of a former user.' }
@@ -138,7 +138,7 @@ export class UserAccess implements Task {
     }
   }
 
-  async #bound(name: string, how: 'of' | 'check'): Promise<UserStanding> {
+  async #bound(name: string, how: 'of' | 'check'): Promise<UserAdmission> {
     const { accounts, users, findAccount } = this.#deps
     const standing = await this.judge(name, how)
     const isOpen = findAccount !== undefined && name !== OPERATOR && users.uidOf(name) === null

@@ -1,4 +1,4 @@
-import type { Standing } from '../../sessions/placement.ts'
+import type { PlacementHealth } from '../../sessions/placement.ts'
 import type { NodeRow } from '../cluster-node.ts'
 
 /** How long a demoted node waits for its next trial, in ms. A failed trial delays the start of one session. */
@@ -24,7 +24,7 @@ export function healthOf({ startProblem, demotedAt }: HealthFacts): NodeHealth {
 }
 
 /** Returns how placement treats a node. `now` is in ms since 1970, by the database's clock. */
-export function standingOf(row: HealthFacts | undefined, now: number): Standing {
+export function placementHealth(row: HealthFacts | undefined, now: number): PlacementHealth {
   const health = healthOf(row ?? {})
   const isDue = now - (row?.demotedAt?.getTime() ?? now) >= TRIAL_AFTER_MS
   return health.state === 'demoted' && isDue ? { ...health, state: 'on-trial' } : health

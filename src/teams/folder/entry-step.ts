@@ -2,13 +2,13 @@
  * What the owner of a file is to the team. The account or a group of an `unknown` owner is missing, perhaps only during
  * a rename or an outage of the name service. A `system` account is not one of a person.
  */
-export type Standing = 'editor' | 'reader' | 'stranger' | 'unknown' | 'system'
+export type TeamRelation = 'editor' | 'reader' | 'stranger' | 'unknown' | 'system'
 
 /** A file or folder inside a team's folder. */
 export interface Entry {
   readonly isFolder: boolean
   readonly mode: number
-  readonly owner: Standing
+  readonly owner: TeamRelation
   /** Whether its owner has asked for this repair. */
   readonly isAskers: boolean
   /** Whether its ACL shows that it was created in a team folder. */

@@ -2,12 +2,12 @@ import * as fs from 'node:fs'
 import type { TeamWork, UnchangedReason } from '../../launcher/service/team-folders.ts'
 import { succeeds } from '../../system/fallbacks.ts'
 import { ACL_NAMES, type AclKind, aclOf, grantsIn } from './acl.ts'
-import { type EntryStep, entryStep, SET_IDS, type Standing } from './entry-step.ts'
+import { type EntryStep, entryStep, SET_IDS, type TeamRelation } from './entry-step.ts'
 import { HardLinks } from './hard-links.ts'
 import { attributes, type Keeper } from './keeper.ts'
 import type { Progress } from './progress.ts'
 import { Replacements, undoReplacement } from './replacements.ts'
-import { standingOf } from './standing.ts'
+import { findTeamRelation } from './standing.ts'
 import { walkChangingTree } from './walk-changing-tree.ts'
 import { type TreeEntry, walkTree } from './walk-tree.ts'
 
@@ -24,7 +24,7 @@ interface ShareDeps extends Omit<TeamWork, 'keeper'> {
 export class SharedTree {
   readonly #deps: ShareDeps
   readonly #grants: TeamWork['grants']
-  readonly #standings = new Map<number, Standing>()
+  readonly #standings = new Map<number, TeamRelation>()
   readonly #links = new HardLinks()
   /** The entries that must not be changed, by their paths. */
   readonly #spared = new Map<string, UnchangedReason>()
@@ -114,7 +114,7 @@ export class SharedTree {
     const grants = grantsIn(kind, attributes.read(pinned, ACL_NAMES[kind]))
     const owner =
       this.#standings.get(found.uid) ??
-      standingOf(found.uid, { ...this.#deps, grants: this.#grants })
+      findTeamRelation(found.uid, { ...this.#deps, grants: this.#grants })
     this.#standings.set(found.uid, owner)
     return entryStep({
       isFolder: found.isDirectory(),

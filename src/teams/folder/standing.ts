@@ -1,12 +1,12 @@
 import { spawnSync } from 'node:child_process'
 import type { TeamWork } from '../../launcher/service/team-folders.ts'
-import type { Standing } from './entry-step.ts'
+import type { TeamRelation } from './entry-step.ts'
 
 /** Asks the name service what the account with this uid is to a team. As in the kernel, its own entry wins over groups. */
-export function standingOf(
+export function findTeamRelation(
   uid: number,
   { grants, absent, minimumUid }: Pick<TeamWork, 'grants' | 'absent' | 'minimumUid'>,
-): Standing {
+): TeamRelation {
   const own = grants.find(({ isGroup, id }) => !isGroup && id === uid)
   if (own !== undefined) return own.canWrite ? 'editor' : 'reader'
   if (uid === 0 || uid < minimumUid) return 'system'

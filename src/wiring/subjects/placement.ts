@@ -4,7 +4,7 @@ import { AtelierError } from '../../errors.ts'
 import { gpuWork, heldJob } from '../../jobs/held-job.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import type { LauncherClient } from '../../launcher/service/client.ts'
-import { standingOf } from '../../nodes/health/node-health.ts'
+import { placementHealth } from '../../nodes/health/node-health.ts'
 import { Maintenance } from '../../nodes/maintenance/maintenance.ts'
 import { hasRoomToMove } from '../../nodes/maintenance/room-to-move.ts'
 import type { Needs } from '../../nodes/node-checks.ts'
@@ -91,7 +91,7 @@ export function wirePlacement(
       sessions: counted,
       members: () => membership.members(),
       lastResorts: (mayWait: boolean) => maintenance.lastResorts(mayWait),
-      standing: (name: string) => standingOf(joined.nodes.get(name), joined.nodes.now()),
+      health: (name: string) => placementHealth(joined.nodes.get(name), joined.nodes.now()),
       gpus: gpuPool,
       isReachable: isReady,
       log,

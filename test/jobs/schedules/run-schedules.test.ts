@@ -1,5 +1,5 @@
 import t from 'tap'
-import type { AccountStanding } from '../../../src/auth/account-access.ts'
+import type { AccountAdmission } from '../../../src/auth/account-access.ts'
 import { AtelierError } from '../../../src/errors.ts'
 import { RunSchedules } from '../../../src/jobs/schedules/run-schedules.ts'
 import type { TickOutcome } from '../../../src/jobs/schedules/schedule-store.ts'
@@ -20,7 +20,7 @@ function nodeWith(due: readonly Schedule[] = [storedSchedule()]) {
   const node = {
     due: [...due],
     now: at('10:00:01'),
-    standings: {} as Record<string, AccountStanding>,
+    standings: {} as Record<string, AccountAdmission>,
     isOpen: true,
     maintenance: 'none' as 'none' | 'now' | 'over',
     /** The error with which the submission of jobs fails. */
