@@ -83,7 +83,7 @@ export class Placement {
       const placing = await this.#choose(request, refused)
       if (placing === undefined) throw hasFull ? allNodesFull() : this.#refusal(request, refused)
       try {
-        if (await this.#isThere(placing.node)) return await put(placing.node)
+        if (await this.#isReachable(placing.node)) return await put(placing.node)
         refused.add(placing.node)
       } catch (error) {
         if (error instanceof NodeFull) hasFull = true
@@ -113,7 +113,7 @@ export class Placement {
     const placing = { ...work, node, waits: false }
     this.#placing.add(placing)
     try {
-      if (member.state === 'leaving' || !(await this.#isThere(node))) throw notReady(node)
+      if (member.state === 'leaving' || !(await this.#isReachable(node))) throw notReady(node)
       return await put(node)
     } catch (error) {
       if (error instanceof AtelierError && error.code === 'NO_NODE') throw notReady(node)
@@ -139,7 +139,7 @@ export class Placement {
     return placing
   }
 
-  async #isThere(node: string): Promise<boolean> {
+  async #isReachable(node: string): Promise<boolean> {
     const member = this.#deps.members().find(({ name }) => name === node)
     if (member === undefined) return false
     // An unhealthy node never reports that it is ready.

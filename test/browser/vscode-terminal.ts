@@ -8,13 +8,13 @@ export async function openTerminal(page: Page): Promise<Locator> {
   await until(async () => {
     // VS Code may have missed an earlier press. A press while the terminal is shown would hide it.
     if (!(await text.isVisible())) await page.keyboard.press('Control+Backquote')
-    return isThere(text.getByText('$').first(), 15_000)
+    return becomesVisible(text.getByText('$').first(), 15_000)
   })
   return text
 }
 
 /** Returns true if an element becomes visible within `timeout` ms. */
-export function isThere(locator: Locator, timeout: number): Promise<boolean> {
+export function becomesVisible(locator: Locator, timeout: number): Promise<boolean> {
   return locator.waitFor({ timeout }).then(
     () => true,
     () => false,

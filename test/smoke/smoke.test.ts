@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto'
 import type { Page } from 'playwright-core'
 import t, { type Test } from 'tap'
-import { isThere, openTerminal } from '../browser/vscode-terminal.ts'
+import { becomesVisible, openTerminal } from '../browser/vscode-terminal.ts'
 import type { SessionResponse } from '../fixtures/api.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
 import { openBrowser } from '../fixtures/browser.ts'
@@ -87,7 +87,7 @@ t.test('VS Code runs a command in its terminal', async (t) => {
   await until(async () => {
     await page.locator('.terminal-wrapper.active textarea.xterm-helper-textarea').focus()
     await page.keyboard.type('echo terminal-$((6*7))\n')
-    return isThere(terminal.getByText('terminal-42').first(), 5000)
+    return becomesVisible(terminal.getByText('terminal-42').first(), 5000)
   })
   t.match(await terminal.textContent(), 'terminal-42')
 })

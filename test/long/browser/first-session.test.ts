@@ -6,7 +6,7 @@ import { ApiUser, type SessionResponse } from '../../fixtures/api.ts'
 import { dataDirectory, jobProcesses, startTestAtelier } from '../../fixtures/atelier.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
 import { until } from '../../fixtures/until.ts'
-import { isThere, openTerminal } from '../../browser/vscode-terminal.ts'
+import { becomesVisible, openTerminal } from '../../browser/vscode-terminal.ts'
 
 t.test(
   'a user signs in, runs a cell in Jupyter and a command in VS Code, and signs out',
@@ -41,7 +41,7 @@ t.test(
       // JupyterLab ignores the keys until the kernel is ready, but may already show the kernel as idle.
       await until(async () => {
         await page.keyboard.press('Control+Enter')
-        return isThere(output.getByText('cell 42'), 5000)
+        return becomesVisible(output.getByText('cell 42'), 5000)
       })
       await screenshot(page, 'jupyterlab-cell')
       t.match(await output.textContent(), /cell 42 \S+/)
@@ -59,7 +59,7 @@ t.test(
       const output = page.locator('.jp-OutputArea-output', { hasText: 'again 54' }).first()
       await until(async () => {
         await page.keyboard.press('Control+Enter')
-        return isThere(output, 3000)
+        return becomesVisible(output, 3000)
       })
       await screenshot(page, 'jupyterlab-after-kill')
       t.pass('the cell ran in the same page, without a reload')
@@ -76,7 +76,7 @@ t.test(
       await until(async () => {
         await other.locator('.terminal-wrapper.active textarea.xterm-helper-textarea').focus()
         await other.keyboard.type('echo terminal-$((6*7)) $(id -un)\n')
-        return isThere(terminal.getByText(/^terminal-42 /).first(), 5000)
+        return becomesVisible(terminal.getByText(/^terminal-42 /).first(), 5000)
       })
       await screenshot(other, 'vscode-terminal')
       t.match(await terminal.textContent(), /terminal-42/)

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { BrowserContext, Locator, Page } from 'playwright-core'
 import type { Test } from 'tap'
-import { isThere } from '../../browser/vscode-terminal.ts'
+import { becomesVisible } from '../../browser/vscode-terminal.ts'
 import type { ApiUser, SessionResponse } from '../../fixtures/api.ts'
 import { until } from '../../fixtures/until.ts'
 import { NotebookPage } from './notebook-page.ts'
@@ -92,7 +92,7 @@ export async function runAll({ page }: NotebookPage, text: string): Promise<void
   await until(async () => {
     await page.getByRole('menuitem', { name: 'Run', exact: true }).click()
     await page.locator('.lm-Menu').getByText('Run All Cells', { exact: true }).click()
-    return isThere(page.locator('.jp-InputPrompt:visible').getByText('*').first(), 10_000)
+    return becomesVisible(page.locator('.jp-InputPrompt:visible').getByText('*').first(), 10_000)
   })
   await page.locator('.jp-OutputArea:visible').getByText(text).first().waitFor()
 }

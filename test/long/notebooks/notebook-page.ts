@@ -1,6 +1,6 @@
 import { basename } from 'node:path'
 import type { Locator, Page } from 'playwright-core'
-import { isThere } from '../../browser/vscode-terminal.ts'
+import { becomesVisible } from '../../browser/vscode-terminal.ts'
 import type { ApiUser, SessionResponse } from '../../fixtures/api.ts'
 import { until } from '../../fixtures/until.ts'
 
@@ -59,7 +59,7 @@ export class NotebookPage {
     await until(async () => {
       await this.cell(at).locator('.cm-content').first().click()
       await this.page.keyboard.press('Control+Enter')
-      return isThere(sent, 5000)
+      return becomesVisible(sent, 5000)
     })
   }
 

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { isThere } from '../../browser/vscode-terminal.ts'
+import { becomesVisible } from '../../browser/vscode-terminal.ts'
 import { until } from '../../fixtures/until.ts'
 import { prompts, runAll, untilStored, waitFor } from './kept-output.ts'
 import { NotebookPage } from './notebook-page.ts'
@@ -23,7 +23,7 @@ t.test('a notebook whose output the server records', async (t) => {
     // The button does nothing until the page knows that the kernel has a debugger.
     await until(async () => {
       await button.click()
-      return isThere(gutter, 15_000)
+      return becomesVisible(gutter, 15_000)
     })
     await gutter.click({ position: { x: 5, y: 32 } })
     await page.locator('.jp-DebuggerBreakpoint').first().waitFor({ state: 'attached' })

@@ -3,7 +3,7 @@ import { signIn } from '../../fixtures/api.ts'
 import { startTestAtelier } from '../../fixtures/atelier.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
 import { until } from '../../fixtures/until.ts'
-import { isThere } from '../../browser/vscode-terminal.ts'
+import { becomesVisible } from '../../browser/vscode-terminal.ts'
 
 t.test('an open notebook survives a stop and a restart of its session', async (t) => {
   const atelier = await startTestAtelier(t)
@@ -28,7 +28,7 @@ t.test('an open notebook survives a stop and a restart of its session', async (t
   const kernel = lab.locator('.jp-Notebook-ExecutionIndicator[data-status="busy"]')
   await until(async () => {
     await lab.keyboard.press('Control+Enter')
-    return isThere(kernel, 3000)
+    return becomesVisible(kernel, 3000)
   })
   await cell.click()
   await lab.keyboard.press('Control+a')
@@ -67,7 +67,7 @@ t.test('an open notebook survives a stop and a restart of its session', async (t
     const output = lab.locator('.jp-OutputArea-output', { hasText: 'kept 42' })
     await until(async () => {
       await lab.keyboard.press('Control+Enter')
-      return isThere(output, 3000)
+      return becomesVisible(output, 3000)
     })
     await screenshot(lab, 'jupyterlab-restarted')
     t.pass('without a reload of the page')

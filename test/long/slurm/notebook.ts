@@ -1,5 +1,5 @@
 import type { Page } from 'playwright-core'
-import { isThere } from '../../browser/vscode-terminal.ts'
+import { becomesVisible } from '../../browser/vscode-terminal.ts'
 import { until } from '../../fixtures/until.ts'
 
 /** Opens a new notebook in JupyterLab at this URL of a session. */
@@ -19,6 +19,6 @@ export async function runCell(page: Page, code: string, output: RegExp): Promise
   // JupyterLab ignores the keys until the kernel is ready, but may already show the kernel as idle.
   await until(async () => {
     await page.keyboard.press('Control+Enter')
-    return isThere(shown, 3000)
+    return becomesVisible(shown, 3000)
   })
 }

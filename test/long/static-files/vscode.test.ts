@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
-import { isThere, openTerminal } from '../../browser/vscode-terminal.ts'
+import { becomesVisible, openTerminal } from '../../browser/vscode-terminal.ts'
 import type { SessionResponse } from '../../fixtures/api.ts'
 import { until } from '../../fixtures/until.ts'
 import { startNotebookUser } from '../notebooks/notebook-user.ts'
@@ -46,7 +46,7 @@ await t.test('colours, webviews and terminals work', async (t) => {
       .getByRole('button', { name: /^Open Preview to the Side/ })
       .first()
       .click()
-    return isThere(page.locator('iframe.webview'), 30_000)
+    return becomesVisible(page.locator('iframe.webview'), 30_000)
   })
   const preview = page.frameLocator('iframe.webview').frameLocator('#active-frame')
   await preview.getByRole('heading', { name: 'A heading' }).waitFor()
