@@ -76,7 +76,7 @@ export class DeliveryQueue<T extends Delivery = Delivery> implements Task {
       for (;;) {
         for (const delivery of await this.#claim(this.#deps.atOnce - sending.size, signal)) {
           const one: Promise<void> = this.#deliver(delivery, signal)
-            .catch((error: unknown) => this.#say(delivery, error, signal))
+            .catch((error: unknown) => this.#logFailure(delivery, error, signal))
             .finally(() => sending.delete(one))
           sending.add(one)
         }
@@ -113,7 +113,7 @@ export class DeliveryQueue<T extends Delivery = Delivery> implements Task {
   }
 
   // The reservation expires, and then this or another node tries again.
-  #say(delivery: T, error: unknown, signal: AbortSignal): void {
+  #logFailure(delivery: T, error: unknown, signal: AbortSignal): void {
     if (signal.aborted) return
     this.#deps.log.warn({ err: error, job: delivery.job }, `cannot send a ${this.#deps.noun}`)
   }

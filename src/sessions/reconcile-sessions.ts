@@ -103,7 +103,7 @@ export class ReconcileSessions implements Task {
         if (isAbout(key, ids) && !probeKeys.has(key)) known.delete(key)
     }
     const jobs = await this.#deps.jobs.list(ids).catch(async (error: unknown) => {
-      await this.#sayWaiting(sessions)
+      await this.#recordWaitReason(sessions)
       throw error
     })
     const jobOf = jobFinder(jobs)
@@ -259,14 +259,14 @@ export class ReconcileSessions implements Task {
   // If the Launcher or the database is unavailable, or GPUs are in use, the step is retried. All other
   // errors of a start are permanent on this node.
   async #failed(session: Session, step: Step, error: AtelierError): Promise<void> {
-    if (error.code === 'GPUS_IN_USE') return this.#sayWaiting([session], error.message)
+    if (error.code === 'GPUS_IN_USE') return this.#recordWaitReason([session], error.message)
     this.#deps.log.warn(
       { err: error, session: session.id, step: step.do },
       'a step of a session failed',
     )
     if (step.do !== 'submit' || error.code === 'DATABASE_UNAVAILABLE') return
-    if (error instanceof HelperUnavailable) return this.#sayWaiting([session], error.message)
-    if (error.code === 'LAUNCHER_UNAVAILABLE') return this.#sayWaiting([session])
+    if (error instanceof HelperUnavailable) return this.#recordWaitReason([session], error.message)
+    if (error.code === 'LAUNCHER_UNAVAILABLE') return this.#recordWaitReason([session])
     await this.#refused(session, error).catch(() => undefined)
   }
 
@@ -277,7 +277,7 @@ export class ReconcileSessions implements Task {
     await this.#write(session, { state: 'Failed', reason: withFirstTry(session, reason) })
   }
 
-  async #sayWaiting(sessions: readonly Session[], reason = this.#waiting): Promise<void> {
+  async #recordWaitReason(sessions: readonly Session[], reason = this.#waiting): Promise<void> {
     for (const session of sessions) {
       const isWaiting = session.state === 'Starting' && session.jobId === null
       if (!isWaiting || session.reason === reason) continue

@@ -21,7 +21,7 @@ const ANYBODY = ['--reuid=65534', '--regid=65534', '--clear-groups']
  * the node then runs as our own account.
  */
 export async function nodeIdentity(
-  { root, script, say }: StartContext,
+  { root, script, print }: StartContext,
   config: Config,
 ): Promise<NodeIdentity | undefined> {
   if (!root) return undefined
@@ -35,7 +35,7 @@ export async function nodeIdentity(
     script,
     data: config.data.directory,
     onCopy: () => {
-      say(
+      print(
         `Copying Atelier to ${config.data.directory}, because ${name} and sessions cannot read ${script} …`,
       )
     },

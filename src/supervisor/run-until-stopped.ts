@@ -7,7 +7,7 @@ import type { StartContext, Stops } from './start-context.ts'
  * `start` throws, it stops the parts and throws the same error.
  */
 export async function runUntilStopped(
-  { live, log, say, signal }: StartContext,
+  { live, log, print, signal }: StartContext,
   start: (stops: Stops) => Promise<void>,
 ): Promise<void> {
   makeDataDirectory(live.config.data.directory)
@@ -19,7 +19,7 @@ export async function runUntilStopped(
     if (!signal.aborted) {
       await new Promise((resolve) => signal.addEventListener('abort', resolve, { once: true }))
     }
-    say('Stopping. Sessions keep running and are available again after the next start.')
+    print('Stopping. Sessions keep running and are available again after the next start.')
   } finally {
     for (const stop of stops.reverse()) {
       await stop().catch((error: unknown) => log.error({ err: error }, 'a component did not stop'))

@@ -7,10 +7,10 @@ import type { StartContext } from './start-context.ts'
  * and the reason.
  */
 export async function sessionAccount(context: StartContext): Promise<string | undefined> {
-  const { live, environment, root, self, say } = context
+  const { live, environment, root, self, print } = context
   if (isMultiUser(live.config)) {
     if (!root) throw new Error(needsRoot(live.config.auth.method))
-    say('Sessions run as the account of their user.')
+    print('Sessions run as the account of their user.')
     return undefined
   }
   const { account, why } = await chooseSessionAccount({
@@ -19,7 +19,7 @@ export async function sessionAccount(context: StartContext): Promise<string | un
     self,
     root,
   })
-  if (root) say(`Sessions run as ${account.name} (${why}).`)
+  if (root) print(`Sessions run as ${account.name} (${why}).`)
   return account.name
 }
 

@@ -117,31 +117,34 @@ async function runNodes(
     })
   }
   const [first = 0, ...others] = ports
-  context.say('Starting the nodes …')
+  context.print('Starting the nodes …')
   // The first node migrates the database and creates the cluster.
   await run(first, 0)
   await Promise.all(others.map((port, index) => run(port, index + 1)))
 }
 
-function sayNode({ say }: StartContext, name: string, { port, pid, isFirst }: ReadyNode): void {
+function sayNode({ print }: StartContext, name: string, { port, pid, isFirst }: ReadyNode): void {
   const address = addressOf(LOOPBACK, port)
   const how = isFirst ? 'is ready' : 'has restarted'
-  say(`  ${name} ${how} at ${address}, process ${pid}`, { node: name, address, pid })
+  print(`  ${name} ${how} at ${address}, process ${pid}`, { node: name, address, pid })
 }
 
 async function sayReady(
-  { say, log }: StartContext,
+  { print, log }: StartContext,
   config: Config,
   address: string,
 ): Promise<void> {
   const directory = `--set data.directory=${config.data.directory}`
   if (isMultiUser(config)) {
-    say(`Atelier is ready at ${address}`, { address })
+    print(`Atelier is ready at ${address}`, { address })
   } else {
     const link = await newSignInLink(config, log)
-    say(`Atelier is ready at ${address}  Sign in once with: ${link}`, { address, signInLink: link })
+    print(`Atelier is ready at ${address}  Sign in once with: ${link}`, {
+      address,
+      signInLink: link,
+    })
   }
-  say(`To test failover, kill one of these processes with "kill -9", and check the others with:
+  print(`To test failover, kill one of these processes with "kill -9", and check the others with:
   ${ownCommand(`node list ${directory}`)}
   ${ownCommand(`node drain node-2 ${directory}`)}`)
 }

@@ -8,7 +8,7 @@ export interface StartContext {
   readonly live: LiveConfig
   readonly log: Log
   /** Prints a line for the user. With --json, it prints the facts too. */
-  readonly say: (line: string, facts?: object) => void
+  readonly print: (line: string, facts?: object) => void
   /** The program's entry file, for child processes. */
   readonly script: string
   readonly environment: NodeJS.ProcessEnv

@@ -22,7 +22,7 @@ import { superviseNode, type ReadyNode } from './supervise-node.ts'
  * them if they fail. Sessions survive it. If the start fails, it stops everything and throws.
  */
 export async function startAtelier(context: StartContext): Promise<void> {
-  const { live, log, say } = context
+  const { live, log, print } = context
   const warnings = [expiryWarning(live.config), limitsWarning(live.config)]
   await runUntilStopped(context, async (stops) => {
     ensurePamService(context)
@@ -37,7 +37,7 @@ export async function startAtelier(context: StartContext): Promise<void> {
       const address = addressOf(live.config.server.host, port)
       writeInstance(config(), { address, databaseUrl: url, user })
       sayReady(context, publicAddress(live.config, address), signInToken)
-      for (const warning of warnings) if (warning !== undefined) say(`Warning: ${warning}`)
+      for (const warning of warnings) if (warning !== undefined) print(`Warning: ${warning}`)
       context.onReady(config()).catch((error: unknown) => {
         log.error({ err: error }, 'cannot install the missing IDEs')
       })
@@ -56,9 +56,9 @@ function limitsWarning(config: Config): string | undefined {
   return problem && `${problem} ${CGROUPS_FIX}`
 }
 
-function sayReady({ say }: StartContext, address: string, token: string | undefined): void {
+function sayReady({ print }: StartContext, address: string, token: string | undefined): void {
   const ready = `Atelier is ready at ${address}`
-  if (token === undefined) return say(ready, { address })
+  if (token === undefined) return print(ready, { address })
   const link = signInAddress(address, token)
-  say(`${ready}  Sign in once with: ${link}`, { address, signInLink: link })
+  print(`${ready}  Sign in once with: ${link}`, { address, signInLink: link })
 }

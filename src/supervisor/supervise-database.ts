@@ -7,12 +7,12 @@ import type { StartContext, Stops } from './start-context.ts'
  * returns its URL.
  */
 export async function superviseDatabase(context: StartContext, stops: Stops): Promise<string> {
-  const { live, log, root, say } = context
+  const { live, log, root, print } = context
   const { url } = live.config.database
   if (url !== undefined) return url
   const postgres = await builtInPostgres(live.config, { log, root })
   const keeper = new PostgresKeeper({ postgres, log })
   stops.push(() => keeper.stop())
-  say('Starting the database …')
+  print('Starting the database …')
   return keeper.start()
 }

@@ -8,7 +8,7 @@ const SIGNS_OF_LIFE = 4
 /** Sends the state of this process to systemd, which shows it in `systemctl status` and acts on it. */
 interface SystemdLink {
   /** Sends what the process is doing. A slow start can ask for more time than its unit allows. */
-  say(status: string, options?: { readonly atMostMs: number }): void
+  notifyStatus(status: string, options?: { readonly atMostMs: number }): void
   /**
    * Reports that the process is ready. From then on, it sends the result of `status` regularly as a heartbeat. If the
    * event loop hangs, the heartbeats stop, and systemd restarts a unit with WatchdogSec=.
@@ -31,7 +31,7 @@ export function systemdLink(
   const notify = NOTIFY_SOCKET ? notifier() : () => undefined
   let timer: NodeJS.Timeout | undefined
   return {
-    say(status, { atMostMs } = { atMostMs: 0 }) {
+    notifyStatus(status, { atMostMs } = { atMostMs: 0 }) {
       const more = atMostMs === 0 ? '' : `EXTEND_TIMEOUT_USEC=${atMostMs * 1000}\n`
       notify(`${more}${statusLine(status)}`)
     },

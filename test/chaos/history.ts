@@ -168,7 +168,7 @@ export class Recorder {
   }
 
   /** Prints a line about the run's progress. */
-  say(line: string): void {
+  print(line: string): void {
     process.stdout.write(`${(this.now() / 1000).toFixed(0).padStart(5)} s  ${line}\n`)
   }
 

@@ -46,10 +46,10 @@ export async function runCluster(run: Run, program: string, recorder: Recorder):
       ? planOf(seed, minutes)
       : Array.from({ length: minutes }, () => defect.storm)
   for (const [at, storm] of plan.entries()) {
-    recorder.say(`storm ${at + 1} of ${plan.length}: ${storm.map(describeFault).join('; ')}`)
+    recorder.print(`storm ${at + 1} of ${plan.length}: ${storm.map(describeFault).join('; ')}`)
     await weather(parts, faults, storm)
     const findings = check(recorder.history)
-    recorder.say(`calm, ${findings.length} findings so far`)
+    recorder.print(`calm, ${findings.length} findings so far`)
     if (defect && findings.some(({ text }) => defect.finding.test(text))) return
   }
   watching.abort()
@@ -78,7 +78,7 @@ async function weather(deps: CalmDeps, faults: Faults, storm: Storm): Promise<vo
 
 /** Removes all sessions, reads the end of all jobs, and records what is left over. */
 async function windDown({ site, recorder, users }: CalmDeps): Promise<void> {
-  recorder.say('removing all sessions and waiting for the jobs')
+  recorder.print('removing all sessions and waiting for the jobs')
   await Promise.all(
     users.map(async ({ sessions, jobs }) => {
       await untilOrLate(recorder, async () => {

@@ -59,7 +59,7 @@ async function identity({ script, data }: { script: string; data: string }, root
     {
       live: new LiveConfig(config),
       log: silent,
-      say: (line) => said.push(line),
+      print: (line) => said.push(line),
       script,
       environment: {},
       root,

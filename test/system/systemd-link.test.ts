@@ -6,8 +6,8 @@ t.test('a process sends systemd its status and regular watchdog signals', async 
   const told: string[] = []
   const environment = { NOTIFY_SOCKET: '/run/systemd/notify', WATCHDOG_USEC: '40000' }
   const link = systemdLink(environment, 1, () => (lines) => void told.push(lines))
-  link.say('Waits\nfor something.')
-  link.say('Works.', { atMostMs: 2000 })
+  link.notifyStatus('Waits\nfor something.')
+  link.notifyStatus('Works.', { atMostMs: 2000 })
   let sessions = 0
   const signs = new Promise<void>((resolve) => {
     link.ready(() => {

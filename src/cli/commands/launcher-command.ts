@@ -70,7 +70,7 @@ async function save({ environment }: CliContext, options: LauncherOptions): Prom
   const { systemdNotifier } = await import('../../system/linux/notify-systemd.ts')
   const systemd = systemdLink(environment, pid, systemdNotifier)
   await stopRstudio(readFileSync(options.unitCgroupFile ?? '/proc/self/cgroup', 'utf8'), (saves) =>
-    systemd.say(`R is saving ${formatCount(saves, 'workspace')}.`, { atMostMs: MORE_MS }),
+    systemd.notifyStatus(`R is saving ${formatCount(saves, 'workspace')}.`, { atMostMs: MORE_MS }),
   )
 }
 

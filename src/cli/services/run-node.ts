@@ -96,7 +96,7 @@ async function runOn(
       withSignInLink: isFirst,
       ...(listener && { listener }),
       sockets: { metrics: inherited.metrics, redirect },
-      onWait: (what, limit) => systemd.say(what, limit),
+      onWait: (what, limit) => systemd.notifyStatus(what, limit),
     })
     const { port, signInToken } = node
     // Only the first node's parent may hold the socket; otherwise connections would wait for a node that has stopped.

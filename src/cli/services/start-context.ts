@@ -33,7 +33,7 @@ export async function startContext(
   return {
     live,
     log,
-    say,
+    print: say,
     script,
     root,
     signal,

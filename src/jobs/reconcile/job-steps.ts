@@ -105,14 +105,14 @@ export class JobSteps {
   }
 
   /** Records for the owner why the job is waiting. */
-  async say(job: WorkbenchJob, reason: string, standsAside = false): Promise<void> {
+  async recordReason(job: WorkbenchJob, reason: string, standsAside = false): Promise<void> {
     if (job.reason !== reason) await this.write(job, { reason, standsAside })
   }
 
   /** Lets a job wait for GPUs, without holding up other jobs of its user. With `moves`, it tries another node first. */
   async awaitGpus(job: WorkbenchJob, wanted: number, moves: boolean): Promise<void> {
     if (moves && (await this.moveTo(job, { mayWait: false }))) return
-    await this.say(job, gpuSentence(wanted), true)
+    await this.recordReason(job, gpuSentence(wanted), true)
   }
 
   async #storeWarnings(job: WorkbenchJob): Promise<void> {
@@ -131,15 +131,15 @@ export class JobSteps {
   }
 
   async #refused(job: WorkbenchJob, error: AtelierError): Promise<void> {
-    if (error.code === 'GPUS_IN_USE') return this.say(job, error.message)
+    if (error.code === 'GPUS_IN_USE') return this.recordReason(job, error.message)
     if (!PASSING.includes(error.code)) {
       if (await this.#retryStart(job, error.message)) return
       const endedAt = new Date()
       return this.write(job, { state: 'Failed', reason: error.message, endedAt })
     }
-    if (error instanceof HelperUnavailable) await this.say(job, error.message)
+    if (error instanceof HelperUnavailable) await this.recordReason(job, error.message)
     else if (error.code === 'LAUNCHER_UNAVAILABLE')
-      await this.say(job, noResponseSentence(job.cluster))
+      await this.recordReason(job, noResponseSentence(job.cluster))
     throw error
   }
 
@@ -183,7 +183,7 @@ export class JobSteps {
     const onlyOpen = this.#deps.facts().timeLeft !== undefined
     if (await this.moveTo(job, { mayWait: true, onlyOpen })) return
     // Shorter jobs of its user may still fit before the deadline.
-    await this.say(job, waitsFor ?? NO_SERVER, waitsFor === DOES_NOT_FIT)
+    await this.recordReason(job, waitsFor ?? NO_SERVER, waitsFor === DOES_NOT_FIT)
   }
 
   /** Moves a job that has not begun. Returns false if no node accepts it. */

@@ -138,9 +138,13 @@ export class ReconcileJobs implements Task {
         endedAt: new Date(),
       })
     if (most !== null && unfinished.running(job.user) >= most)
-      return steps.say(job, turnSentence(most))
+      return steps.recordReason(job, turnSentence(most))
     if (held + wanted > totalGpus)
-      return steps.say(job, `Waiting for your other work. ${totalSentence(totalGpus)}`, true)
+      return steps.recordReason(
+        job,
+        `Waiting for your other work. ${totalSentence(totalGpus)}`,
+        true,
+      )
     return steps.awaitGpus(job, wanted, moves)
   }
 
@@ -153,7 +157,7 @@ export class ReconcileJobs implements Task {
     const isFull = most !== null && this.#deps.unfinished.running(job.user) >= most
     const turn =
       waits || isFull ? 'waits' : await this.#deps.store.handOver(job.id, job.version, most)
-    if (turn === 'waits') await this.#deps.steps.say(job, turnSentence(most ?? 0))
+    if (turn === 'waits') await this.#deps.steps.recordReason(job, turnSentence(most ?? 0))
     else if (turn !== undefined) this.#deps.unfinished.apply([turn])
     return turn
   }

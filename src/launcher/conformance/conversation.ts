@@ -13,7 +13,7 @@ const LAST_WORDS = 1_000
 /** All messages between the checks and one plugin. Messages from the plugin are not trusted. */
 export class Conversation {
   /** All messages from the plugin, in order. */
-  readonly said: Message[] = []
+  readonly messages: Message[] = []
   /** All requests by id. */
   readonly requests = new Map<number, ConformanceRequest>()
   /** How the plugin reads `outputType`. The checks use numbers. */
@@ -158,7 +158,7 @@ export class Conversation {
   #receive(content: unknown): void {
     const parsed = message.safeParse(content)
     if (!parsed.success) throw new Error(z.prettifyError(parsed.error))
-    this.said.push(parsed.data)
+    this.messages.push(parsed.data)
     const { requestId, sequences } = parsed.data
     const ids = sequences?.length ? sequences.map((each) => each.requestId) : [requestId]
     for (const id of ids) {

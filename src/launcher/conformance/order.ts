@@ -12,7 +12,7 @@ const UNCOUNTED: readonly number[] = [RESPONSE.error, RESPONSE.heartbeat, RESPON
  */
 export function expectOrder(conversation: Conversation): void {
   const numbers = new Set<number>()
-  for (const { messageType, requestId, responseId, sequences } of conversation.said) {
+  for (const { messageType, requestId, responseId, sequences } of conversation.messages) {
     const ids = sequences?.map((each) => each.requestId) ?? []
     for (const id of ids.length > 0 ? ids : [requestId]) {
       const isKnown = id === 0 || conversation.requests.has(id)

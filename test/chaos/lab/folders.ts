@@ -17,7 +17,7 @@ export async function withFolder(
   // A job that waits would not find the folder at its old path.
   const isAwaited = (folder: Folder) =>
     lab.programs.some(
-      (each) => each.folder === folder && !lab.journal.hasSaid(each.id, 'wrote', 'failed'),
+      (each) => each.folder === folder && !lab.journal.hasReported(each.id, 'wrote', 'failed'),
     )
   const free = foldersOf(turn).filter((folder) => !isAwaited(folder))
   if (free.length === 0) return

@@ -6,7 +6,7 @@ type Word = Event<'journal'>['says']
 /** The file in which the programs of the lab say what they do. */
 export class Journal {
   readonly #recorder: Recorder
-  readonly #said = new Set<string>()
+  readonly #words = new Set<string>()
   #descriptor = -1
   #rest = ''
 
@@ -21,9 +21,9 @@ export class Journal {
   }
 
   /** Returns true if a program has said one of these words. */
-  hasSaid(program: string, ...words: readonly Word[]): boolean {
+  hasReported(program: string, ...words: readonly Word[]): boolean {
     this.read()
-    return words.some((word) => this.#said.has(`${program} ${word}`))
+    return words.some((word) => this.#words.has(`${program} ${word}`))
   }
 
   /** Adds the new lines to the history. */
@@ -34,7 +34,7 @@ export class Journal {
       const [seconds, program = '', says, ...words] = line.split(' ')
       const at = Math.round(Number(seconds) * 1000) - this.#recorder.origin
       this.#recorder.add('journal', { program, says: says as Word, words }, at)
-      this.#said.add(`${program} ${says}`)
+      this.#words.add(`${program} ${says}`)
     }
   }
 }

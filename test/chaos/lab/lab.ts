@@ -96,7 +96,7 @@ export function excuse(
 }
 
 export function hasEnded({ journal }: Lab, { id, title }: Program): boolean {
-  return title === undefined && journal.hasSaid(id, 'done', 'failed', 'result')
+  return title === undefined && journal.hasReported(id, 'done', 'failed', 'result')
 }
 
 /** Returns the cluster for a new session or job. */

@@ -58,15 +58,15 @@ export async function runLab(run: Run, program: string, recorder: Recorder): Pro
   setInterval(() => searchProcesses(lab), SEARCH_EVERY_MS)
   const faults = new Faults({ site, recorder, administrator: administrator.client })
   for (const [at, storm] of labPlanOf(seed, minutes).entries()) {
-    recorder.say(
+    recorder.print(
       `minute ${at + 1} of ${minutes}: ${storm.map(describeFault).join('; ') || 'no fault'}`,
     )
     const end = recorder.now() + ROUND_MS
     await Promise.all([faults.cause(storm), ...seats.map((seat) => work(lab, seat, end))])
     await inspect(lab)
-    recorder.say(`inspected, ${check(recorder.history).length} findings so far`)
+    recorder.print(`inspected, ${check(recorder.history).length} findings so far`)
   }
-  recorder.say('waiting for the programs and removing all sessions')
+  recorder.print('waiting for the programs and removing all sessions')
   await closeLab(lab)
   await inspect(lab)
 }

@@ -42,7 +42,7 @@ function newProxy(t: Test) {
         host,
         access,
         folder,
-        say,
+        print: say,
         warn: (line) => say(`warning: ${line}`),
       }).then(
         () => (proxy.outcome = 'ended'),

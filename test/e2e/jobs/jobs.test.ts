@@ -58,7 +58,7 @@ t.test('a job submitted to one node can be read from the other', async (t) => {
   await untilJob(user, again.body.id, { state: 'Finished', exitCode: 3 })
   t.equal(await scripts.runs(script), 2)
   t.equal(
-    await scripts.said(script),
+    await scripts.output(script),
     'x y --n a b\n',
     'the new job has the same variables and arguments',
   )

@@ -4,7 +4,7 @@ import type { Fault, Wire } from './fixtures/broken-plugin.ts'
 import {
   respondInstead,
   changeRequests,
-  said,
+  changeResponses,
   submitted,
   told,
   unheard,
@@ -63,7 +63,7 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'uses protocol version 4',
     check: 'bootstrap',
     why: /uses version 4/,
-    fault: said(1, () => ({ version: { major: 4, minor: 0, patch: 0 } })),
+    fault: changeResponses(1, () => ({ version: { major: 4, minor: 0, patch: 0 } })),
   },
   {
     does: 'sends no responses',
@@ -87,13 +87,13 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'omits the resource limits',
     check: 'cluster-info',
     why: /resourceLimits/,
-    fault: said(8, () => ({ resourceLimits: undefined })),
+    fault: changeResponses(8, () => ({ resourceLimits: undefined })),
   },
   {
     does: 'reports a default queue that does not exist',
     check: 'cluster-info',
     why: /not in the list of queues/,
-    fault: said(8, () => ({ queues: ['a'], defaultQueue: 'b' })),
+    fault: changeResponses(8, () => ({ queues: ['a'], defaultQueue: 'b' })),
   },
   {
     does: 'loses tags',
@@ -105,7 +105,7 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'returns two jobs for one submission',
     check: 'submit',
     why: /must contain exactly one job/,
-    fault: said(2, ({ jobs }) => ({ jobs: [...(jobs as []), ...(jobs as [])] })),
+    fault: changeResponses(2, ({ jobs }) => ({ jobs: [...(jobs as []), ...(jobs as [])] })),
   },
   {
     does: 'gives all jobs the same ID',
@@ -207,7 +207,7 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'omits the output type',
     check: 'output-both',
     why: /has no type/,
-    fault: said(5, () => ({ outputType: '' })),
+    fault: changeResponses(5, () => ({ outputType: '' })),
   },
   {
     does: 'never ends an output stream',
@@ -231,19 +231,19 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'does not number output messages',
     check: 'output-sequence',
     why: /must increase by one each time/,
-    fault: said(5, () => ({ seqId: 0 })),
+    fault: changeResponses(5, () => ({ seqId: 0 })),
   },
   {
     does: 'damages multi-byte characters',
     check: 'output-large',
     why: /damaged multi-byte characters/,
-    fault: said(5, ({ output }) => ({ output: String(output).replaceAll('ä', '?') })),
+    fault: changeResponses(5, ({ output }) => ({ output: String(output).replaceAll('ä', '?') })),
   },
   {
     does: 'loses output',
     check: 'output-large',
     why: /wrote \d+ characters, but the plugin returned \d+/,
-    fault: said(5, ({ output }) => ({ output: String(output).slice(1) })),
+    fault: changeResponses(5, ({ output }) => ({ output: String(output).slice(1) })),
   },
   {
     does: 'ignores requests to close an output stream',
@@ -255,13 +255,13 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'returns output for an unknown job',
     check: 'output-unknown',
     why: /Expected error 3\b/,
-    fault: said(-1, () => ({ messageType: 5, seqId: 0, output: '', complete: true })),
+    fault: changeResponses(-1, () => ({ messageType: 5, seqId: 0, output: '', complete: true })),
   },
   {
     does: 'reports a running job as Pending',
     check: 'status-present',
     why: /The job is Running, but the plugin returned Pending/,
-    fault: said(3, () => ({ status: 'Pending' })),
+    fault: changeResponses(3, () => ({ status: 'Pending' })),
   },
   {
     does: 'does not report the status Running',
@@ -285,13 +285,13 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'does not number status messages',
     check: 'status-sequence',
     why: /must increase by one each time/,
-    fault: said(3, sequence(0)),
+    fault: changeResponses(3, sequence(0)),
   },
   {
     does: 'reports the status without sequences',
     check: 'status-sequence',
     why: /Timed out after/,
-    fault: said(3, () => ({ sequences: undefined })),
+    fault: changeResponses(3, () => ({ sequences: undefined })),
   },
   {
     does: 'ignores requests to close a status stream',
@@ -344,7 +344,7 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'confirms a cancel request but does not cancel the job',
     check: 'cancel',
     why: /waiting for the end of a job/,
-    fault: said(-1, ({ errorCode }) => (errorCode === 8 ? done : {})),
+    fault: changeResponses(-1, ({ errorCode }) => (errorCode === 8 ? done : {})),
   },
   {
     does: 'confirms a suspend request but does not suspend the job',
@@ -356,19 +356,19 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'uses one code for all errors',
     check: 'control-state',
     why: /Expected error 8\b/,
-    fault: said(-1, () => ({ errorCode: 0 })),
+    fault: changeResponses(-1, () => ({ errorCode: 0 })),
   },
   {
     does: 'uses the wrong error code for an unknown job',
     check: 'control-unknown',
     why: /Expected error 3\b/,
-    fault: said(-1, () => ({ errorCode: 2 })),
+    fault: changeResponses(-1, () => ({ errorCode: 2 })),
   },
   {
     does: 'accepts a control request for all jobs',
     check: 'control-all',
     why: /Expected error 2\b/,
-    fault: said(-1, () => done),
+    fault: changeResponses(-1, () => done),
   },
   {
     does: 'accepts unknown operations',
@@ -386,7 +386,7 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'returns an empty list for an unknown job',
     check: 'get-unknown',
     why: /Expected error 3\b/,
-    fault: said(-1, () => ({ messageType: 2, jobs: [] })),
+    fault: changeResponses(-1, () => ({ messageType: 2, jobs: [] })),
   },
   {
     does: 'shows jobs to other users',
@@ -430,7 +430,7 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'returns invalid IP addresses',
     check: 'network',
     why: /ipAddresses/,
-    fault: said(7, () => ({ ipAddresses: ['here'] })),
+    fault: changeResponses(7, () => ({ ipAddresses: ['here'] })),
   },
   {
     does: 'drops the environment of a session',
@@ -461,7 +461,7 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'returns a host for an unknown job',
     check: 'network-unknown',
     why: /Expected error 3\b/,
-    fault: said(-1, () => ({ messageType: 7, host: 'here', ipAddresses: [] })),
+    fault: changeResponses(-1, () => ({ messageType: 7, host: 'here', ipAddresses: [] })),
   },
   {
     does: 'uses the wrong response type for a list of nodes',

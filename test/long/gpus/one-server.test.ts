@@ -106,7 +106,7 @@ t.test('a server with four GPUs', async (t) => {
       await untilHolders(user, [busy.id, job.id, job.id, null])
       t.equal(
         await until(
-          async () => /.*control\n/s.exec(await scripts.said(script).catch(() => ''))?.[0],
+          async () => /.*control\n/s.exec(await scripts.output(script).catch(() => ''))?.[0],
         ),
         devices.seen([1, 2]),
       )

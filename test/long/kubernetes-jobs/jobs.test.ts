@@ -18,7 +18,7 @@ import {
   jobsOn,
   launcherAccount,
   recordOf,
-  says,
+  untilReported,
   usagesOf,
 } from '../../launcher/plugins/kubernetes/fixtures/kubernetes-jobs.ts'
 
@@ -39,7 +39,10 @@ t.test('jobs on Kubernetes', async (t) => {
   await t.test('a job says that the cluster has no node for it', async (t) => {
     const waiting = await jobsOn(t, kubeconfig)
     const { id } = await waiting.submit(job(user))
-    await says(t, waiting, id, { status: 'Pending', statusMessage: /the cluster has no nodes/ })
+    await untilReported(t, waiting, id, {
+      status: 'Pending',
+      statusMessage: /the cluster has no nodes/,
+    })
     await waiting.control({ jobId: id, username: user }, 'cancel')
     t.match(recordOf(waiting, id), { status: 'Canceled' })
   })
@@ -71,10 +74,11 @@ async function submittedTwice(t: Test, { plane, node, kubeconfig, user }: Cluste
   t.equal(submitted[1]?.id, id)
   await node.start(id)
   for (const jobs of launchers) {
-    await says(t, jobs, id, { status: 'Running', host: 'node-1', tags: KEY.tags, user })
+    await untilReported(t, jobs, id, { status: 'Running', host: 'node-1', tags: KEY.tags, user })
   }
   await node.end(id, 7)
-  for (const jobs of launchers) await says(t, jobs, id, { status: 'Finished', exitCode: 7 })
+  for (const jobs of launchers)
+    await untilReported(t, jobs, id, { status: 'Finished', exitCode: 7 })
   t.equal((await podsOf(plane, id)).length, 1)
   // The result outlives the pod, and the Launchers.
   await until(async () => (await textOf(plane, JOBS)).includes('atelier/result'))
@@ -102,9 +106,9 @@ async function brokenOff(t: Test, { plane, kubeconfig, user, node }: Cluster): P
   await t.rejects(submitting, /Kubernetes does not answer/)
   const { id } = await other.submit(request)
   await node.start(id)
-  await says(t, other, id, { status: 'Running' })
+  await untilReported(t, other, id, { status: 'Running' })
   relay.heal()
-  await says(t, cut, id, { status: 'Running' })
+  await untilReported(t, cut, id, { status: 'Running' })
   t.equal((await podsOf(plane, id)).length, 1)
   await node.end(id, 0)
 }
@@ -131,14 +135,14 @@ async function removedByForce(t: Test, { plane, kubeconfig, user, node }: Cluste
   const jobs = await jobsOn(t, kubeconfig)
   const { id } = await jobs.submit(job(user))
   await node.start(id)
-  await says(t, jobs, id, { status: 'Running' })
+  await untilReported(t, jobs, id, { status: 'Running' })
   await until(async () => !(await textOf(plane, SECRETS)).includes(id))
   const [pod] = await podsOf(plane, id)
   // So some nodes report a container while they remove its pod.
   await node.report(id, { waiting: { reason: 'ContainerCreating' } }, { phase: 'Running' })
   await node.remove(pod?.metadata.name ?? '')
   const statusMessage = 'The pod of the job was deleted in Kubernetes.'
-  await says(t, jobs, id, { status: 'Killed', statusMessage })
+  await untilReported(t, jobs, id, { status: 'Killed', statusMessage })
   await until(async () =>
     (await podsOf(plane, id)).every(({ metadata }) => metadata.deletionTimestamp),
   )
@@ -150,7 +154,7 @@ async function waits(t: Test, { plane, kubeconfig, user, node }: Cluster): Promi
   const jobs = await jobsOn(t, kubeconfig, { settings: '[pods."*"]\nimages = ["a", "b"]' })
   const limits = (value: string) => ({ resourceLimits: [{ type: 'cpuCount', value }] })
   const big = await jobs.submit(job(user, 'x', limits('100')))
-  await says(t, jobs, big.id, {
+  await untilReported(t, jobs, big.id, {
     status: 'Pending',
     statusMessage: 'The job waits until a node has enough free processors.',
     waitsFor: 'The job waits until a node has enough free processors.',
@@ -158,13 +162,13 @@ async function waits(t: Test, { plane, kubeconfig, user, node }: Cluster): Promi
   const pulling = await jobs.submit(job(user, 'x', { container: { image: 'b' } }))
   const reason = { reason: 'ImagePullBackOff', message: 'Back-off pulling image "b"' }
   await node.report(pulling.id, { waiting: reason })
-  await says(t, jobs, pulling.id, {
+  await untilReported(t, jobs, pulling.id, {
     statusMessage: /^Kubernetes cannot pull the image .*: Back-off/,
   })
   const quota = { metadata: { name: 'few' }, spec: { hard: { pods: '0' } } }
   await plane.api.create('/api/v1/namespaces/atelier/resourcequotas', quota, anything)
   const refused = await jobs.submit(job(user))
-  await says(t, jobs, refused.id, {
+  await untilReported(t, jobs, refused.id, {
     statusMessage: /needs 1 of pods, but the quota few .* allows 0/,
   })
   await plane.api.delete('/api/v1/namespaces/atelier/resourcequotas/few')
@@ -196,7 +200,7 @@ async function ends(t: Test, { kubeconfig, user, node }: Cluster): Promise<void>
     const { id } = await jobs.submit(job(user, 'x', limits))
     await node.start(id)
     await node.end(id, code, more, pod)
-    await says(t, jobs, id, { status, statusMessage })
+    await untilReported(t, jobs, id, { status, statusMessage })
   }
 }
 
@@ -206,7 +210,7 @@ async function remains(t: Test, { plane, kubeconfig, user, node }: Cluster): Pro
   await node.start(id)
   // A node may report the end of the program before that of the pod.
   await node.report(id, { terminated: { exitCode: 0 } }, { phase: 'Running' })
-  await says(t, jobs, id, { status: 'Finished', exitCode: 0 })
+  await untilReported(t, jobs, id, { status: 'Finished', exitCode: 0 })
   const own = () => textOf(plane, `/apis/batch/v1/namespaces/atelier/jobs/${id}`)
   await until(async () => (await own()).includes(MARKS.result))
   // Otherwise Kubernetes would delete the pod, which it still takes for running.
@@ -220,14 +224,14 @@ async function controlled(t: Test, { plane, kubeconfig, user, node }: Cluster): 
   const start = async () => {
     const { id } = await jobs.submit(job(user))
     await node.start(id)
-    await says(t, other, id, { status: 'Running' })
+    await untilReported(t, other, id, { status: 'Running' })
     return { id, request: { jobId: id, username: user } }
   }
   const stopped = await start()
   await other.control(stopped.request, 'stop')
   t.match(await podsOf(plane, stopped.id), strictly([{ spec: { activeDeadlineSeconds: 1 } }]))
   await node.end(stopped.id, 143, {}, { reason: 'DeadlineExceeded' })
-  await says(t, jobs, stopped.id, { status: 'Finished', exitCode: 143 })
+  await untilReported(t, jobs, stopped.id, { status: 'Finished', exitCode: 143 })
   await t.rejects(jobs.control(stopped.request, 'stop'), /stop is not possible/)
 
   const killed = await start()
@@ -237,11 +241,14 @@ async function controlled(t: Test, { plane, kubeconfig, user, node }: Cluster): 
   const pod = pods.find(({ metadata }) => metadata.deletionTimestamp)
   t.ok(pod)
   await node.remove(pod?.metadata.name ?? '')
-  await says(t, jobs, killed.id, { status: 'Killed', exitCode: 137, statusMessage: '' })
+  await untilReported(t, jobs, killed.id, { status: 'Killed', exitCode: 137, statusMessage: '' })
 
   const deleted = await start()
   await plane.api.delete(`${JOBS}/${deleted.id}`, { propagationPolicy: 'Background' })
-  await says(t, jobs, deleted.id, { status: 'Killed', statusMessage: /was deleted in Kubernetes/ })
+  await untilReported(t, jobs, deleted.id, {
+    status: 'Killed',
+    statusMessage: /was deleted in Kubernetes/,
+  })
 
   const lost = await start()
   const conditions = [
@@ -250,7 +257,10 @@ async function controlled(t: Test, { plane, kubeconfig, user, node }: Cluster): 
   ]
   const running = { startedAt: '2026-01-01T00:00:00Z' }
   await node.report(lost.id, { running }, { phase: 'Running', conditions })
-  await says(t, jobs, lost.id, { status: 'Running', statusMessage: /node-1 does not respond/ })
+  await untilReported(t, jobs, lost.id, {
+    status: 'Running',
+    statusMessage: /node-1 does not respond/,
+  })
   await node.end(lost.id, 0)
 }
 
@@ -262,7 +272,7 @@ async function missed(t: Test, { plane, kubeconfig, user, node }: Cluster): Prom
   const jobs = await jobsOn(t, kubeconfig)
   const { id } = await jobs.submit(job(user))
   await node.start(id)
-  await says(t, away, id, { status: 'Running' })
+  await untilReported(t, away, id, { status: 'Running' })
   relay.cut()
   await node.end(id, 4)
   await until(async () => (await textOf(plane, `${JOBS}/${id}`)).includes(MARKS.result))
@@ -271,7 +281,7 @@ async function missed(t: Test, { plane, kubeconfig, user, node }: Cluster): Prom
   // Its watches must have given up, or they would still get each change.
   await delay(3_000)
   relay.heal()
-  await says(t, away, id, { status: 'Finished', exitCode: 4 })
+  await untilReported(t, away, id, { status: 'Finished', exitCode: 4 })
 }
 
 async function oneNode(t: Test, { plane, kubeconfig, user, node }: Cluster): Promise<void> {
@@ -300,7 +310,7 @@ async function oneNode(t: Test, { plane, kubeconfig, user, node }: Cluster): Pro
   await node.start(helper)
   const big = await submit({ queues: ['big'] })
   await pool.start(big)
-  await says(t, jobs, helper, {
+  await untilReported(t, jobs, helper, {
     status: 'Killed',
     statusMessage: /needs your volume on another node/,
   })
@@ -308,16 +318,19 @@ async function oneNode(t: Test, { plane, kubeconfig, user, node }: Cluster): Pro
   await node.remove((await node.podOf(helper)).metadata.name)
 
   const next = await submit({ tags: ['helper'] })
-  await says(t, jobs, next, { host: 'node-2' })
+  await untilReported(t, jobs, next, { host: 'node-2' })
   // The node of the volume is not for this job, and the other node must not get it.
   const small = await submit({})
-  await says(t, jobs, small, { host: '', statusMessage: /waits for your other sessions and jobs/ })
+  await untilReported(t, jobs, small, {
+    host: '',
+    statusMessage: /waits for your other sessions and jobs/,
+  })
   // The scheduler would retry it only after five minutes.
   await jobs.control({ jobId: small, username: user }, 'cancel')
   await pool.end(big, 0)
   const later = await submit({})
   await node.start(later)
-  await says(t, jobs, next, { status: 'Killed' })
+  await untilReported(t, jobs, next, { status: 'Killed' })
   await node.end(later, 0)
 }
 
@@ -350,7 +363,7 @@ async function usage(t: Test, { plane, kubeconfig, user, node }: Cluster): Promi
   const jobs = await jobsOn(t, kubeconfig)
   const { id } = await jobs.submit(job(user))
   await node.start(id)
-  await says(t, jobs, id, { status: 'Running' })
+  await untilReported(t, jobs, id, { status: 'Running' })
   const stream = usagesOf(t, kubeconfig, jobs)
   await t.rejects(stream.open(id), /no metrics API/)
   await plane.api.create(
@@ -379,7 +392,7 @@ async function silence(t: Test, { plane, kubeconfig, user, node }: Cluster): Pro
   const jobs = await jobsOn(t, file, { watchSeconds: 1 })
   const { id } = await jobs.submit(job(user))
   await node.start(id)
-  await says(t, jobs, id, { status: 'Running' })
+  await untilReported(t, jobs, id, { status: 'Running' })
   relay.cut()
   // No connection reports an error, and the job ends in the meantime.
   await node.end(id, 5)
@@ -388,7 +401,7 @@ async function silence(t: Test, { plane, kubeconfig, user, node }: Cluster): Pro
   await t.rejects(jobs.submit(job(user)), /Kubernetes does not answer/)
   t.match(recordOf(jobs, id), { status: 'Running' })
   relay.heal()
-  await says(t, jobs, id, { status: 'Finished', exitCode: 5 })
+  await untilReported(t, jobs, id, { status: 'Finished', exitCode: 5 })
 }
 
 async function quiet(t: Test, { plane, kubeconfig }: Cluster): Promise<void> {

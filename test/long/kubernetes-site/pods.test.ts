@@ -10,7 +10,7 @@ import {
   job,
   jobsOn,
   outputOf,
-  says,
+  untilReported,
 } from '../../launcher/plugins/kubernetes/fixtures/kubernetes-jobs.ts'
 
 const IMAGE = 'localhost/atelier-test/busybox:1'
@@ -62,11 +62,11 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
     const jobs = await launcher(t, { patch, ...homesOn('open') })
     const script = 'echo saved > ~/file; cat ~/file; df -m /dev/shm'
     const { id } = await jobs.submit(job(user, script, { exposedPorts: [{ targetPort: 80 }] }))
-    await says(t, jobs, id, FINISHED)
+    await untilReported(t, jobs, id, FINISHED)
     await untilNothingLeft(id)
     await untilShown(id, 'Suspended')
     const later = await launcher(t)
-    await says(t, later, id, FINISHED)
+    await untilReported(t, later, id, FINISHED)
     t.match(await outputOf(namespace, later, id), /^saved\n.*\ntmpfs +256 .*\/dev\/shm\n$/)
     t.equal(await outputOf(namespace, later, id, 4), 'shm\n')
     const { mode, uid } = statSync(join(namespace.directory, 'open', user))
@@ -79,7 +79,7 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
       const jobs = await launcher(t, { patch: { spec: { containers: [SIDECAR] } } })
       // Few lines, because a busy containerd drops what it has not logged soon after the exit.
       const { id } = await jobs.submit(job(user, 'printf "%01000d\\n" $(seq 200); exit 3'))
-      await says(t, jobs, id, { ...FINISHED, exitCode: 3 })
+      await untilReported(t, jobs, id, { ...FINISHED, exitCode: 3 })
       await untilShown(id, 'Failed')
       const used = () => kubectl('get', 'quota/site', '-o=jsonpath={.status.used.limits\\.cpu}')
       await until(async () => (await used()) === '0')
@@ -94,16 +94,16 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
   await t.test('a job says that it waits for the quota, and then runs', async (t) => {
     const jobs = await launcher(t, { default_cpus: 1.5, cpu_request_ratio: 0.1 })
     const first = await jobs.submit(job(user, 'sleep 100000'))
-    await says(t, jobs, first.id, { status: 'Running' })
+    await untilReported(t, jobs, first.id, { status: 'Running' })
     const { id } = await jobs.submit(job(user))
     const waitsFor =
       'The job waits, because the quota of the namespace is used up (limits.cpu: needs 1500m, 1500m of 2 in use).'
-    await says(t, jobs, id, { waitsFor })
-    await says(t, await launcher(t), id, { waitsFor })
+    await untilReported(t, jobs, id, { waitsFor })
+    await untilReported(t, await launcher(t), id, { waitsFor })
     const canceled = await jobs.submit(job(user, 'true', { exposedPorts: [{ targetPort: 80 }] }))
     await jobs.control({ jobId: canceled.id, username: user }, 'cancel')
     await jobs.control({ jobId: first.id, username: user }, 'kill')
-    await says(t, jobs, id, FINISHED)
+    await untilReported(t, jobs, id, FINISHED)
     for (const each of [first.id, canceled.id, id]) await untilNothingLeft(each)
     await untilShown(canceled.id, 'Suspended')
     await untilShown(id, 'Complete')
@@ -141,7 +141,7 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
       for (const rc of ['skeleton', 'mine']) {
         const { id } = await jobs.submit(job(user, script, { environment }))
         t.equal(await outputOf(namespace, jobs, id), `$(HOME) job key key\n${rc}\n`)
-        await says(t, jobs, id, {
+        await untilReported(t, jobs, id, {
           resourceLimits: [
             { type: 'cpuCount', value: '0.5' },
             { type: 'memory', value: '256' },
@@ -156,7 +156,7 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
     const { id } = await jobs.submit(job(user))
     const statusMessage =
       /^The init container home failed with exit code 1: .*Permission denied.*mode 1777/
-    await says(t, jobs, id, { status: 'Failed', statusMessage })
+    await untilReported(t, jobs, id, { status: 'Failed', statusMessage })
     await untilNothingLeft(id)
     t.match(await outputOf(namespace, jobs, id), /Cannot create the home directory/)
   })
@@ -166,7 +166,10 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
     const mount = { path: '/programs', claim: 'node', read_only: true }
     const jobs = await launcher(t, {}, { mount, node: '/programs/node' })
     const { id } = await jobs.submit(job(user, 'true', SESSION))
-    await says(t, jobs, id, { status: 'Failed', statusMessage: /^The image \S+ lacks glibc 2.28/ })
+    await untilReported(t, jobs, id, {
+      status: 'Failed',
+      statusMessage: /^The image \S+ lacks glibc 2.28/,
+    })
   })
 
   await t.test('a session does not start with a home that root owns', async (t) => {
@@ -174,7 +177,10 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
     const mounts = [{ path: '/home/{user}', claim: 'closed', sub_path: '{user}' }]
     const jobs = await launcher(t, { mounts }, { node: '/bin/true' })
     const { id } = await jobs.submit(job(user, 'true', SESSION))
-    await says(t, jobs, id, { status: 'Failed', statusMessage: /^You cannot write to your home/ })
+    await untilReported(t, jobs, id, {
+      status: 'Failed',
+      statusMessage: /^You cannot write to your home/,
+    })
   })
 
   const withTeam = {
@@ -187,7 +193,7 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
     async (t) => {
       const without = await launcher(t, withTeam, { node: '/bin/true' })
       const refused = await without.submit(job(user, 'true', SESSION))
-      await says(t, without, refused.id, {
+      await untilReported(t, without, refused.id, {
         status: 'Failed',
         statusMessage: /securityContext.fsGroup in the patch/,
       })
@@ -196,7 +202,7 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
       const patch = { spec: { securityContext: { fsGroup: 100 } } }
       const jobs = await launcher(t, { ...withTeam, patch }, { node: '/bin/true' })
       const { id } = await jobs.submit(job(user, 'touch ~/own /team/common', SESSION))
-      await says(t, jobs, id, FINISHED)
+      await untilReported(t, jobs, id, FINISHED)
       await untilNothingLeft(id)
     },
   )
@@ -205,7 +211,7 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
     const jobs = await launcher(t, { home_volume: { size: '1Gi', storage_class: name } })
     const scripts = ['echo kept > ~/file', 'until [ -s ~/file ]; do sleep 1; done']
     const both = await Promise.all(scripts.map((script) => jobs.submit(job(user, script))))
-    for (const { id } of both) await says(t, jobs, id, FINISHED)
+    for (const { id } of both) await untilReported(t, jobs, id, FINISHED)
     await kubectl('delete', 'jobs', ...both.map(({ id }) => id))
     const { id } = await jobs.submit(job(user, 'cat ~/file'))
     t.equal(await outputOf(namespace, jobs, id), 'kept\n')
@@ -224,7 +230,7 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
     await namespace.apply({ ...role, rules })
     const jobs = await launcher(t)
     const { id } = await jobs.submit(job(user, 'echo old', { exposedPorts: [{ targetPort: 80 }] }))
-    await says(t, jobs, id, FINISHED)
+    await untilReported(t, jobs, id, FINISHED)
     await until(async () => (await kubectl('get', 'pods', `-l=atelier/job=${id}`)) === '')
     t.equal(await outputOf(namespace, jobs, id), 'old\n')
   })

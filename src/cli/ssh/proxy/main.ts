@@ -28,8 +28,8 @@ function readAccess(folder: string): Access {
 
 async function run(): Promise<void> {
   const folder = dirname(script)
-  const { say, warn } = messages
-  await runProxy({ host, access: readAccess(folder), folder, input, output, say, warn })
+  const { print, warn } = messages
+  await runProxy({ host, access: readAccess(folder), folder, input, output, print, warn })
 }
 
 run().then(
@@ -39,7 +39,7 @@ run().then(
       output.write(refusal(error.message))
       return void input.resume()
     }
-    messages.say(error.message)
+    messages.print(error.message)
     process.exit(1)
   },
 )

@@ -11,7 +11,7 @@ export class Messages {
   readonly isDiscarded = fstatSync(STDERR).isCharacterDevice() && !isatty(STDERR)
   #fd = this.isDiscarded ? openTerminal() : STDERR
 
-  readonly say = (line: string): void => {
+  readonly print = (line: string): void => {
     try {
       // The terminal may be in raw mode, which needs the carriage return.
       if (this.#fd !== undefined) writeSync(this.#fd, `${messageOf(line)}\r\n`)
@@ -20,9 +20,9 @@ export class Messages {
     }
   }
 
-  /** Like `say`, but never writes into a file or pipe, which has the data of a command. */
+  /** Like `print`, but never writes into a file or pipe, which has the data of a command. */
   readonly warn = (line: string): void => {
-    if (this.#fd !== undefined && isatty(this.#fd)) this.say(line)
+    if (this.#fd !== undefined && isatty(this.#fd)) this.print(line)
   }
 
   /** Releases the output, because a caller that reads it would wait for an ssh in the background. */

@@ -31,18 +31,18 @@ interface ProxyContext {
   /** The pipes from and to ssh. */
   readonly input: Readable
   readonly output: Writable
-  readonly say: (line: string) => void
+  readonly print: (line: string) => void
   readonly warn: (line: string) => void
 }
 
 /** Carries one connection of ssh to a session, across any number of WebSockets. Throws a CommandFailure. */
 export async function runProxy(context: ProxyContext): Promise<void> {
-  const { host, access, folder, input, output, say, warn } = context
+  const { host, access, folder, input, output, print, warn } = context
   // Reading begins before the wait for the session, so that the end of ssh is noticed meanwhile.
   const stream = new ResumableStream({ input, output }).on('warning', warn)
   input.once('end', () => stream.end())
   const server = new Server(access, await transportOf(access))
-  const session = await runningSession(server, sessionNameIn(host, access.address), say)
+  const session = await runningSession(server, sessionNameIn(host, access.address), print)
   // ssh has already chosen the name from its configuration, and will only say "Permission denied".
   if (access.user !== undefined && access.user !== session.user) {
     warn(
@@ -59,7 +59,7 @@ export async function runProxy(context: ProxyContext): Promise<void> {
     socket.resume()
   }
   stream.on('detached', () => {
-    untilAvailable(() => server.open(session, { stream: id }), say).then(
+    untilAvailable(() => server.open(session, { stream: id }), print).then(
       ({ socket }) => attach(socket),
       (error: Error) => stream.close(error.message),
     )
@@ -78,7 +78,10 @@ function trustHostKey(file: string, key: string): void {
 }
 
 /** Repeats an attempt for as long as the session keeps the connection. */
-async function untilAvailable<T>(attempt: () => Promise<T>, say: ProxyContext['say']): Promise<T> {
+async function untilAvailable<T>(
+  attempt: () => Promise<T>,
+  say: ProxyContext['print'],
+): Promise<T> {
   const begin = Date.now()
   let isReported = false
   for (let pause = FIRST_PAUSE_MS; ; pause = Math.min(2 * pause, MAX_PAUSE_MS)) {

@@ -177,9 +177,9 @@ async function expectEndOrLife({ bench }: CheckDeps, bytes: Buffer, what: string
   const user = { username: '*', requestUsername: '*' }
   const question = { messageType: REQUEST.get, ...user, jobId: '*', encodedJobId: '*' }
   const requestId = plugin.send(question)
-  const said = plugin.said.length
+  const said = plugin.messages.length
   await plugin.until(() => {
-    const hasAnswered = plugin.responses(requestId).length > 0 || plugin.said.length > said
+    const hasAnswered = plugin.responses(requestId).length > 0 || plugin.messages.length > said
     return hasAnswered || plugin.ending !== undefined || undefined
   }, `an exit or a response after ${what}`)
   await plugin.kill()

@@ -78,7 +78,7 @@ export const serviceChecks: readonly Check[] = [
     says: 'Message 203 has no request. It contains the uptime in seconds, the memory in bytes, and at least ten latency buckets.',
     async run({ bench, plugin, jobs }) {
       await jobs.submit('exit 0')
-      const metrics = () => plugin.said.filter((each) => each.messageType === RESPONSE.metrics)
+      const metrics = () => plugin.messages.filter((each) => each.messageType === RESPONSE.metrics)
       await Promise.race([
         plugin.until(() => metrics()[0], 'metrics').catch(() => undefined),
         delay(INTERVALS * bench.metricsInterval * 1000),

@@ -48,7 +48,7 @@ export const startChecks: readonly Check[] = [
     behaviour: 'responds to heartbeats',
     says: 'A heartbeat and its response have message type 0 and request id 0. The Launcher restarts a silent plugin.',
     async run({ plugin }) {
-      const heartbeats = () => plugin.said.filter(({ messageType }) => messageType === 0)
+      const heartbeats = () => plugin.messages.filter(({ messageType }) => messageType === 0)
       const before = heartbeats().length
       for (const count of [1, 2, 3]) {
         plugin.sendBytes(encodeFrame({ messageType: REQUEST.heartbeat, requestId: 0 }))

@@ -36,7 +36,7 @@ export const typeInR: Action = {
         id,
       )
       await patiently('R runs the line', () =>
-        turn.lab.journal.hasSaid(words[1] ?? '', 'wrote', 'failed'),
+        turn.lab.journal.hasReported(words[1] ?? '', 'wrote', 'failed'),
       )
     })
     session.console = { id, inputs: inputs + 1 }
