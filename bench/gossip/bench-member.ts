@@ -35,19 +35,19 @@ export class BenchMember {
 
   /** Returns the number of bytes sent so far. */
   async counts(): Promise<Extract<Report, { type: 'counts' }>> {
-    this.#tell('counts')
+    this.#send('counts')
     return this.#nextReport('counts')
   }
 
   /** Makes the member announce a new version, and returns the time when it started. */
-  async tellVersion(version: string): Promise<number> {
-    this.#tell(`meta ${version}`)
+  async announceVersion(version: string): Promise<number> {
+    this.#send(`meta ${version}`)
     return (await this.#nextReport('meta')).at
   }
 
   /** Makes the member leave the cluster, and returns the time when it started. */
   async leave(): Promise<number> {
-    this.#tell('leave')
+    this.#send('leave')
     return (await this.#nextReport('leave')).at
   }
 
@@ -75,7 +75,7 @@ export class BenchMember {
     return at
   }
 
-  #tell(order: Order): void {
+  #send(order: Order): void {
     this.#program.child.stdin?.write(`${order}\n`)
   }
 

@@ -27,7 +27,7 @@ export async function departure(cluster: BenchCluster): Promise<Spread> {
 /** Makes a random member announce another version, and measures the time until the others know it. */
 export async function news(cluster: BenchCluster, version: string): Promise<Spread> {
   const teller = cluster.random()
-  const since = await teller.tellVersion(version)
+  const since = await teller.announceVersion(version)
   return cluster.spread(teller.name, since, (sighting) => sighting.version === version)
 }
 

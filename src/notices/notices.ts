@@ -94,7 +94,7 @@ export class Notices extends EventEmitter<{ changed: [] }> {
    */
   async look(): Promise<void> {
     if (performance.now() - this.#readAt > READ_AGAIN_MS) await this.#read()
-    this.#tell()
+    this.#notify()
   }
 
   // A read in progress may have begun before the change, so read once more after it.
@@ -110,10 +110,10 @@ export class Notices extends EventEmitter<{ changed: [] }> {
       this.#known = await this.#deps.store.current()
       this.#readAt = performance.now()
     } while (this.#again)
-    this.#tell()
+    this.#notify()
   }
 
-  #tell(): void {
+  #notify(): void {
     const shown = this.shown()
       .map(({ id, version }) => `${id}.${version}`)
       .join()

@@ -36,7 +36,7 @@ class Table implements SignOutStore {
 /** The sign-outs of two nodes that share a table and the clock `now`. */
 class World {
   readonly table = new Table()
-  readonly told: string[] = []
+  readonly notified: string[] = []
   now = 100 * HOUR
   readonly one = this.#node('one')
   readonly two = this.#node('two')
@@ -48,7 +48,7 @@ class World {
   #node(name: string): SignOuts {
     return new SignOuts({
       store: this.table,
-      onSignedOut: ({ id }) => void this.told.push(`${name} ${id}`),
+      onSignedOut: ({ id }) => void this.notified.push(`${name} ${id}`),
       now: () => this.now,
     })
   }
@@ -69,7 +69,7 @@ t.test('a sign-out applies immediately on its node, and on other nodes after a h
   two.changed('a')
   await settled()
   t.strictSame(world.table.queries, ['insert ann', 'find', 'find', 'find'])
-  t.strictSame(world.told, ['one a', 'two a'], 'each node reports the sign-out once')
+  t.strictSame(world.notified, ['one a', 'two a'], 'each node reports the sign-out once')
   t.match(world.table.rows.get('a'), { user: 'ann', before: null, expiresAt: signIn.end })
 })
 
@@ -150,7 +150,7 @@ t.test('a sign-out everywhere lasts as long as the cookies that it ends', async 
   const signIn = world.signIn('a')
   await one.signOutEverywhere('ann', 'all', 30 * HOUR)
   await one.readAll()
-  t.strictSame(world.told, ['one all'], 'the node reports the sign-out once')
+  t.strictSame(world.notified, ['one all'], 'the node reports the sign-out once')
   table.rows.clear()
   // Another node's clock may be a minute ahead at the sign-in, and a minute behind at the end.
   world.now += 30 * HOUR + 120_000

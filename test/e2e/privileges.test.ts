@@ -21,7 +21,7 @@ import { makeAccount, runAs } from '../fixtures/identity/accounts.ts'
 import { signIn } from '../fixtures/api.ts'
 import { dataDirectory, killJobs, startTestAtelier } from '../fixtures/atelier.ts'
 import { requestLauncherStatus } from '../fixtures/clients/launcher-talk.ts'
-import { placePlainIde, told } from '../fixtures/sessions/plain-ide.ts'
+import { placePlainIde, ideState } from '../fixtures/sessions/plain-ide.ts'
 import { until } from '../fixtures/until.ts'
 import { strictly } from '../fixtures/strictly.ts'
 
@@ -87,7 +87,7 @@ t.test('the node process runs without privileges', async (t) => {
 
   const user = await signIn(atelier.signInLink)
   const session = await user.start('jupyterlab')
-  const { pid } = await told(user, session, 'remember')
+  const { pid } = await ideState(user, session, 'remember')
   await t.test('shells without privileges look up accounts for the node', async (t) => {
     const node = await atelier.pid('node')
     const shells = listProcesses().filter(

@@ -84,18 +84,18 @@ export class ResumableStream extends EventEmitter<{
       if (code === FINISHED) this.close()
       else if (!this.#isClosed) this.emit('detached')
     })
-    this.#tell({ received: this.#received, written: this.#written })
+    this.#sendControl({ received: this.#received, written: this.#written })
   }
 
   /** Closes the stream after all of its input has arrived. The other end gets the reason. */
   end(reason = ''): void {
     this.#ending = reason
-    if (this.#isSending) this.#tell({ end: reason })
+    if (this.#isSending) this.#sendControl({ end: reason })
   }
 
   /** Makes the other end emit `warning`. Returns false while that end is away. */
   warn(warning: string): boolean {
-    if (this.#isSending) this.#tell({ warning })
+    if (this.#isSending) this.#sendControl({ warning })
     return this.#isSending
   }
 
@@ -159,10 +159,10 @@ export class ResumableStream extends EventEmitter<{
 
   #confirm(): void {
     this.#unconfirmed = { bytes: 0, pieces: 0 }
-    this.#tell({ written: this.#written })
+    this.#sendControl({ written: this.#written })
   }
 
-  #tell(control: Control): void {
+  #sendControl(control: Control): void {
     this.#socket?.send(JSON.stringify(control))
   }
 }

@@ -125,7 +125,7 @@ export class OutputKeeper {
       const writer = await this.#untilDone(() => OutputWriter.open(this.#deps.files), signal)
       this.#writer = writer
       try {
-        while (!(await this.#isAllTold(writer, signal))) {
+        while (!(await this.#storeUntilEnd(writer, signal))) {
           await delay(AGAIN_MS, undefined, { signal })
         }
         this.#isComplete = true
@@ -142,7 +142,7 @@ export class OutputKeeper {
   /**
    * Stores the output until the stream ends or breaks. Returns true if no more output will follow.
    */
-  async #isAllTold(writer: OutputWriter, signal: AbortSignal): Promise<boolean> {
+  async #storeUntilEnd(writer: OutputWriter, signal: AbortSignal): Promise<boolean> {
     const { launcher, launcherJob } = this.#deps
     // Leaving the loop would otherwise wait for the next piece.
     const left = new AbortController()

@@ -13,7 +13,7 @@ export function useSignOut(): UseMutationResult<null, Error, { readonly everywhe
   const queries = useQueryClient()
   const [, navigate] = useLocation()
   const leave = (reason: SignInReason): void => {
-    news.tell('signed-out')
+    news.notify('signed-out')
     const url = queries.getQueryData<Me>(KEYS.me)?.signIn.signOutUrl ?? null
     navigate('/sign-in', { state: { reason } })
     queries.clear()

@@ -96,7 +96,7 @@ export class LineWindows {
     this.#grewAt = performance.now()
     const size = this.#reported === null ? null : grownSize(this.#state.size, this.#reported)
     if (size === this.#state.size) return
-    this.#tell({ size })
+    this.#update({ size })
     this.#go()
   }
 
@@ -129,7 +129,7 @@ export class LineWindows {
     } catch (error) {
       if (reading.signal.aborted) return
       this.#reading.delete(index)
-      this.#tell({ error: error instanceof Error ? error : new Error(String(error)) })
+      this.#update({ error: error instanceof Error ? error : new Error(String(error)) })
       clearTimeout(this.#retry)
       this.#retry = setTimeout(() => this.#go(), RETRY_MS)
     }
@@ -141,10 +141,10 @@ export class LineWindows {
     for (const old of chunksToForget(this.#chunks, wanted, LIMITS)) this.#chunks.delete(old)
     const { total, bytes, complete } = response
     const size = grownSize(this.#state.size, { lines: total, bytes, complete })
-    this.#tell({ size, error: null })
+    this.#update({ size, error: null })
   }
 
-  #tell(changes: Partial<WindowsState>): void {
+  #update(changes: Partial<WindowsState>): void {
     this.#state = { ...this.#state, ...changes, revision: this.#state.revision + 1 }
     for (const listener of this.#listeners) listener()
   }

@@ -27,13 +27,13 @@ export class SettingsStore {
     } catch {
       // The settings still apply to this page.
     }
-    this.#tell()
+    this.#notify()
   }
 
   /** Reads the settings that another tab has stored. */
   reload(): void {
     this.#settings = this.#read()
-    this.#tell()
+    this.#notify()
   }
 
   /** Calls `listener` after each change; returns a function that unsubscribes. */
@@ -46,7 +46,7 @@ export class SettingsStore {
     return parseSettings(tryOr(() => this.#storage().getItem(SETTINGS_KEY), null))
   }
 
-  #tell(): void {
+  #notify(): void {
     for (const listener of this.#listeners) listener()
   }
 }

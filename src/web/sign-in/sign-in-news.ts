@@ -17,7 +17,7 @@ export class SignInNews {
   }
 
   /** Sends a message to the other tabs. */
-  tell(news: News): void {
+  notify(news: News): void {
     this.#channel?.postMessage(news)
   }
 

@@ -48,7 +48,7 @@ export function useSignIn(): UseMutationResult<
       if (isPrompt(elsewhere)) return
       // Without an entry in the history, the back button skips the sign-in page, which would lead to the provider again.
       if (elsewhere !== null) return window.location.replace(elsewhere.url)
-      news.tell('signed-in')
+      news.notify('signed-in')
       enter()
     },
     // The password must not stay in memory.

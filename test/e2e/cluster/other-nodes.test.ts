@@ -1,7 +1,7 @@
 import t from 'tap'
 import { auditEntries } from '../../fixtures/audit.ts'
 import { echoSocket } from '../../fixtures/network/echo-socket.ts'
-import { told } from '../../fixtures/sessions/plain-ide.ts'
+import { ideState } from '../../fixtures/sessions/plain-ide.ts'
 import { sharedCluster } from '../../fixtures/shared-cluster.ts'
 import { until } from '../../fixtures/until.ts'
 
@@ -9,10 +9,10 @@ t.test('a session is reachable through every node', async (t) => {
   const { nodes, user } = await sharedCluster()
   const session = await user.start('jupyterlab')
   t.match(session, { node: /^node-[123]$/, reachable: true })
-  const itself = await told(user, session)
+  const itself = await ideState(user, session)
   for (const node of nodes) {
     const there = user.at(node.address)
-    t.strictSame(await told(there, session), itself, node.name)
+    t.strictSame(await ideState(there, session), itself, node.name)
     const socket = await echoSocket(there, session)
     await t.resolves(socket.echo('here'), `a WebSocket through ${node.name}`)
     socket.close()

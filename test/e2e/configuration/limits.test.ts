@@ -4,7 +4,7 @@ import t from 'tap'
 import { groupsOf } from '../../../src/system/accounts/accounts.ts'
 import type { SessionResponse } from '../../fixtures/api.ts'
 import { configurableAtelier } from '../../fixtures/configurable-atelier.ts'
-import { runInSession, told } from '../../fixtures/sessions/plain-ide.ts'
+import { runInSession, ideState } from '../../fixtures/sessions/plain-ide.ts'
 import { endSession } from '../../fixtures/shared-atelier.ts'
 import { until } from '../../fixtures/until.ts'
 import { strictly } from '../../fixtures/strictly.ts'
@@ -83,7 +83,7 @@ t.test('limits apply to users and their sessions and change with SIGHUP', async 
 
   await t.test('the limits of a session apply to its processes', async (t) => {
     t.match(session, { profile: 'large', limits: { cpus: 1, memoryBytes: 300 * MIB } })
-    const { pid } = await told(user, session)
+    const { pid } = await ideState(user, session)
     const read = (file: string) => readFile(`/proc/${pid}/${file}`, 'utf8')
     t.match(await read('limits'), /Max open files +999 +999 /)
     t.equal(getPriority(Number(pid)), Math.min(getPriority() + 3, 19), 'adds to our own nice value')

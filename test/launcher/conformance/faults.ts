@@ -6,7 +6,7 @@ import {
   changeRequests,
   changeResponses,
   submitted,
-  told,
+  changeJobs,
   unheard,
   unsaid,
   without,
@@ -20,7 +20,7 @@ import {
   reports,
   stepsBack,
   suspendsNothing,
-  tellsOnce,
+  sendsOutputOnce,
 } from './fixtures/forgetful-faults.ts'
 
 /** A plugin with one fault, the check that must detect the fault, and the message of that check. */
@@ -99,7 +99,7 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'loses tags',
     check: 'submit',
     why: /does not contain all tags/,
-    fault: told((job) => ({ ...job, tags: [] })),
+    fault: changeJobs((job) => ({ ...job, tags: [] })),
   },
   {
     does: 'returns two jobs for one submission',
@@ -111,7 +111,7 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'gives all jobs the same ID',
     check: 'submit-ids',
     why: /Two jobs have the id/,
-    fault: told((job) => ({ ...job, id: 'one' })),
+    fault: changeJobs((job) => ({ ...job, id: 'one' })),
   },
   {
     does: 'accepts a job without a user',
@@ -123,13 +123,13 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'changes the user of a job',
     check: 'submit-own-user',
     why: /The user of the job is/,
-    fault: told((job) => ({ ...job, user: 'somebody' })),
+    fault: changeJobs((job) => ({ ...job, user: 'somebody' })),
   },
   {
     does: 'omits the resource profile',
     check: 'submit-profile',
     why: /The profile is/,
-    fault: told(without('resourceProfile')),
+    fault: changeJobs(without('resourceProfile')),
   },
   {
     does: 'ignores the command of a job',
@@ -165,19 +165,19 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'reports success for a missing program',
     check: 'submit-no-program',
     why: /Finished with exit code 0/,
-    fault: told((job) => ('exitCode' in job ? { ...job, exitCode: 0 } : job)),
+    fault: changeJobs((job) => ('exitCode' in job ? { ...job, exitCode: 0 } : job)),
   },
   {
     does: 'omits exit code 0',
     check: 'exit-code',
     why: /is Finished with exit code missing/,
-    fault: told((job) => (job['exitCode'] === 0 ? without('exitCode')(job) : job)),
+    fault: changeJobs((job) => (job['exitCode'] === 0 ? without('exitCode')(job) : job)),
   },
   {
     does: 'reports jobs with a nonzero exit code as Failed',
     check: 'exit-code',
     why: /is Failed/,
-    fault: told((job) => (job['exitCode'] ? { ...job, status: 'Failed' } : job)),
+    fault: changeJobs((job) => (job['exitCode'] ? { ...job, status: 'Failed' } : job)),
   },
   {
     does: 'changes the status of ended jobs to Killed',
@@ -219,7 +219,7 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'returns output only to the first request',
     check: 'output-late',
     why: /The second time, the plugin returned ""/,
-    fault: tellsOnce,
+    fault: sendsOutputOnce,
   },
   {
     does: 'returns output only after the job has ended',
@@ -380,7 +380,7 @@ export const BROKEN: readonly BrokenPlugin[] = [
     does: 'loses the names of jobs',
     check: 'get',
     why: /name of the job has changed/,
-    fault: told((job) => ({ ...job, name: '' })),
+    fault: changeJobs((job) => ({ ...job, name: '' })),
   },
   {
     does: 'returns an empty list for an unknown job',

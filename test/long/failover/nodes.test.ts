@@ -3,7 +3,7 @@ import { dataDirectory } from '../../fixtures/atelier.ts'
 import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import { startTestCluster } from '../../fixtures/cluster.ts'
 import { replicatedDatabase, sql } from '../../fixtures/postgres/replicated-database.ts'
-import { placePlainIde, told } from '../../fixtures/sessions/plain-ide.ts'
+import { placePlainIde, ideState } from '../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../fixtures/until.ts'
 
 t.test('nodes follow a failover and a failback, and sessions keep running', async (t) => {
@@ -20,7 +20,7 @@ t.test('nodes follow a failover and a failback, and sessions keep running', asyn
   const user = await cluster.signIn(first)
   await untilAllSeeAll(user, cluster)
   const session = await user.start('jupyterlab')
-  await told(user, session, 'remember')
+  await ideState(user, session, 'remember')
 
   const failOver = async (moves: number) => {
     await replicated.promote()
@@ -37,12 +37,12 @@ t.test('nodes follow a failover and a failback, and sessions keep running', asyn
       1,
     )
     for (const { address } of nodes)
-      t.match(await told(user.at(address), session), { remembered: 1 })
+      t.match(await ideState(user.at(address), session), { remembered: 1 })
   }
 
   await replicated.catchUp()
   await replicated.primary.kill()
-  t.match(await told(user, session), { remembered: 1 }, 'the session works without a primary')
+  t.match(await ideState(user, session), { remembered: 1 }, 'the session works without a primary')
   await failOver(1)
 
   await replicated.rebuildStandby()

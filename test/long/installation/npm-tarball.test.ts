@@ -13,7 +13,7 @@ import t, { type Test } from 'tap'
 import { signIn } from '../../fixtures/api.ts'
 import { dataDirectory, startTestAtelier } from '../../fixtures/atelier.ts'
 import { builtVersion } from '../../fixtures/hosts/built-package.ts'
-import { placePlainIde, told } from '../../fixtures/sessions/plain-ide.ts'
+import { placePlainIde, ideState } from '../../fixtures/sessions/plain-ide.ts'
 import { PROJECT } from '../../packages/tarball-contents.ts'
 
 const BUILDS_PROGRAMS =
@@ -64,7 +64,7 @@ async function startsSessions(t: Test, folder: string): Promise<void> {
   const atelier = await startTestAtelier(t, [ides], { program })
   const user = await signIn(atelier.signInLink)
   t.equal((await user.fetch('/')).status, 200)
-  t.match(await told(user, await user.start('jupyterlab')), { remembered: 0 })
+  t.match(await ideState(user, await user.start('jupyterlab')), { remembered: 0 })
 }
 
 /** Creates an npm project without dependencies, and returns its folder. */

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import t from 'tap'
 import { type SessionResponse, signIn } from '../../fixtures/api.ts'
 import { dataDirectory, startTestAtelier } from '../../fixtures/atelier.ts'
-import { placePlainIde, told } from '../../fixtures/sessions/plain-ide.ts'
+import { placePlainIde, ideState } from '../../fixtures/sessions/plain-ide.ts'
 import { placePreparedServer } from '../../fixtures/hosts/prepared-server.ts'
 import { pathsInManual } from '../../packages/paths-in-manual.ts'
 import { PROJECT, tarballName } from '../../packages/tarball-contents.ts'
@@ -61,7 +61,7 @@ t.test('the tarball depends only on packages with native binaries', async (t) =>
 
   await t.test('it starts sessions', async (t) => {
     const session: SessionResponse = await user.start('jupyterlab')
-    t.match(await told(user, session), { remembered: 0 })
+    t.match(await ideState(user, session), { remembered: 0 })
   })
 
   await t.test('messages use the command atelier, which npm installs', async (t) => {

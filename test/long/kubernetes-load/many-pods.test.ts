@@ -4,7 +4,7 @@ import t from 'tap'
 import type { JobJson } from '../../../src/api/jobs/job-json.ts'
 import type { ApiUser, SessionResponse } from '../../fixtures/api.ts'
 import { untilJob } from '../../fixtures/jobs/jobs.ts'
-import { placePlainIde, told } from '../../fixtures/sessions/plain-ide.ts'
+import { placePlainIde, ideState } from '../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../fixtures/until.ts'
 import { startPodCluster } from '../../fixtures/kubernetes/pod-cluster.ts'
 
@@ -50,7 +50,9 @@ t.test(`${MANY} sessions and ${MANY} jobs start together, and a node is killed`,
     for (const { id } of sessions) await user.untilState(id, 'Active', LIMIT)
     passed('all sessions are active')
     // An IDE that several sessions share would remember more than one request.
-    const answers = await Promise.all(sessions.map((session) => told(user, session, 'remember')))
+    const answers = await Promise.all(
+      sessions.map((session) => ideState(user, session, 'remember')),
+    )
     t.strictSame(
       answers.map(({ remembered }) => remembered),
       numbers.map(() => 1),

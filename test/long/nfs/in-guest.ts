@@ -14,7 +14,7 @@ import { BY_PASSWORD, makePamService } from '../../fixtures/identity/pam-service
 import { signInByPassword } from '../../fixtures/identity/sign-in.ts'
 import { submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { GUEST, startNfsServer, stopNfsServer } from '../../fixtures/nfs/guest.ts'
-import { placePlainIde, runInSession, told } from '../../fixtures/sessions/plain-ide.ts'
+import { placePlainIde, runInSession, ideState } from '../../fixtures/sessions/plain-ide.ts'
 import { until, WAIT_LIMIT_MS } from '../../fixtures/until.ts'
 import { examined } from '../../monitoring/doctor/doctor.ts'
 
@@ -89,7 +89,10 @@ const download = () =>
   })
 
 const sessions = [await ann.start('jupyterlab'), await ann.start('jupyterlab')] as const
-const before = [await told(ann, sessions[0], 'remember'), await told(ann, sessions[1], 'remember')]
+const before = [
+  await ideState(ann, sessions[0], 'remember'),
+  await ideState(ann, sessions[1], 'remember'),
+]
 let output = ''
 let job = ''
 
@@ -174,7 +177,7 @@ await t.test('a stopped file server holds up only the work on it', async (t) => 
 })
 
 await t.test('afterwards the sessions continue, and the output of the job is whole', async (t) => {
-  t.strictSame([await told(ann, sessions[0]), await told(ann, sessions[1])], before)
+  t.strictSame([await ideState(ann, sessions[0]), await ideState(ann, sessions[1])], before)
   await until(async () => (await sign('log')) !== '' || existsSync(join(signs, 'history')))
   t.equal(
     (await sign('log')) || (await until(() => sign('history'))),

@@ -3,7 +3,7 @@ import type { ApiUser, SessionResponse } from '../../fixtures/api.ts'
 import { TestCli } from '../../fixtures/cli.ts'
 import type { TestCluster, TestNode } from '../../fixtures/cluster.ts'
 import { nodeStates, startOnEach, untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
-import { told } from '../../fixtures/sessions/plain-ide.ts'
+import { ideState } from '../../fixtures/sessions/plain-ide.ts'
 import { sharedCluster } from '../../fixtures/shared-cluster.ts'
 import { until } from '../../fixtures/until.ts'
 
@@ -20,7 +20,7 @@ t.test('new sessions are spread evenly, and a drained node gets none', async (t)
     { 'node-1': 2, 'node-2': 2, 'node-3': 2 },
     'every node spreads new sessions evenly',
   )
-  const before = await Promise.all(sessions.map((session) => told(user, session)))
+  const before = await Promise.all(sessions.map((session) => ideState(user, session)))
 
   for (const by of ['the API', 'the command line'] as const) {
     if (by === 'the API') {
@@ -49,7 +49,7 @@ t.test('new sessions are spread evenly, and a drained node gets none', async (t)
       t.match((await cli.run('node', 'list')).stdout, /^node-2 +alive +\d/m)
     }
   }
-  const after = await Promise.all(sessions.map((session) => told(user, session)))
+  const after = await Promise.all(sessions.map((session) => ideState(user, session)))
   t.strictSame(after, before, 'existing sessions keep running')
 
   const drain = (name: string) => user.request('POST', `/api/v1/nodes/${name}/drain`)

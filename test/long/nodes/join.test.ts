@@ -6,7 +6,7 @@ import { ClusterKey } from '../../../src/auth/cluster-key.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import type { TestCluster } from '../../fixtures/cluster.ts'
 import { nodeStates, startOnEach, untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
-import { told } from '../../fixtures/sessions/plain-ide.ts'
+import { ideState } from '../../fixtures/sessions/plain-ide.ts'
 import { sharedCluster } from '../../fixtures/shared-cluster.ts'
 import { until } from '../../fixtures/until.ts'
 
@@ -72,11 +72,11 @@ t.test(
     t.match(await nodeStates(there), { ...others, other: 'alive' })
     const session = await there.start('jupyterlab')
     t.equal(session.node, 'other', 'the node knows no other node that accepts sessions')
-    const itself = await told(there, session)
+    const itself = await ideState(there, session)
     for (const { address, name } of nodes) {
       const through = user.at(address)
-      await until(async () => (await told(through, session).catch(() => undefined))?.pid)
-      t.strictSame(await told(through, session), itself, `through ${name}`)
+      await until(async () => (await ideState(through, session).catch(() => undefined))?.pid)
+      t.strictSame(await ideState(through, session), itself, `through ${name}`)
       t.match(await nodeStates(through), { other: 'failed', 'node-1': 'alive', 'node-2': 'alive' })
     }
     await untilRenewed(cluster, 'other')

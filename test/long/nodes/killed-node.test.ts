@@ -2,7 +2,7 @@ import t from 'tap'
 import type { ApiUser, SessionResponse } from '../../fixtures/api.ts'
 import type { TestNode } from '../../fixtures/cluster.ts'
 import { startOnEach, untilAllSeeAll, untilSeen } from '../../fixtures/clients/cluster-view.ts'
-import { told } from '../../fixtures/sessions/plain-ide.ts'
+import { ideState } from '../../fixtures/sessions/plain-ide.ts'
 import { sharedCluster } from '../../fixtures/shared-cluster.ts'
 import { steadyRequests } from '../../fixtures/clients/steady-requests.ts'
 import { threeOf } from '../../fixtures/clients/three-of.ts'
@@ -16,7 +16,7 @@ t.test('if a node is killed, only its own sessions wait until it is back', async
   const { cluster, nodes, user } = await sharedCluster()
   const [one, two, three] = nodes
   const [first, second, third] = threeOf(await startOnEach(user, cluster))
-  const kept = await told(user, third, 'remember')
+  const kept = await ideState(user, third, 'remember')
   // Leaves the third node with the fewest sessions, so that new sessions would go there.
   for (const node of ['node-1', 'node-2']) await user.start('jupyterlab', 'Active', { node })
   const since = nodes.map((node) => node.log().length)
@@ -83,7 +83,11 @@ t.test('if a node is killed, only its own sessions wait until it is back', async
     [],
     'requests during the restart waited or got 503',
   )
-  t.strictSame(await told(user, third), kept, 'the session is the same process with the same data')
+  t.strictSame(
+    await ideState(user, third),
+    kept,
+    'the session is the same process with the same data',
+  )
 })
 
 async function problemOf(user: ApiUser, node: TestNode, session: SessionResponse) {

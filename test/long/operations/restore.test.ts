@@ -6,7 +6,7 @@ import { TestCli } from '../../fixtures/cli.ts'
 import { startTestCluster } from '../../fixtures/cluster.ts'
 import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import { database, connected } from '../../fixtures/database.ts'
-import { placePlainIde, told } from '../../fixtures/sessions/plain-ide.ts'
+import { placePlainIde, ideState } from '../../fixtures/sessions/plain-ide.ts'
 import { steadyRequests } from '../../fixtures/clients/steady-requests.ts'
 import { until } from '../../fixtures/until.ts'
 
@@ -21,7 +21,7 @@ t.test('a backup restores a lost database on another server', async (t) => {
   await untilAllSeeAll(user, cluster)
   const sessions = [await user.start('jupyterlab'), await user.start('jupyterlab')]
   const before = []
-  for (const session of sessions) before.push(await told(user, session, 'remember'))
+  for (const session of sessions) before.push(await ideState(user, session, 'remember'))
   const cli = new TestCli({ directory: join(place, 'administrator') })
   const on = (url: string, key: string) => [
     '--set',
@@ -50,7 +50,7 @@ t.test('a backup restores a lost database on another server', async (t) => {
 
   await cluster.database.kill()
   for (const session of sessions)
-    t.match(await told(user, session), { remembered: 1 }, 'open sessions keep working')
+    t.match(await ideState(user, session), { remembered: 1 }, 'open sessions keep working')
   for (const node of nodes) await node.stop()
 
   const other = await database(t, 'empty')
@@ -81,7 +81,7 @@ t.test('a backup restores a lost database on another server', async (t) => {
   for (const [at, session] of sessions.entries()) {
     await again.untilState(session.id, 'Active')
     t.strictSame(
-      await told(again, session),
+      await ideState(again, session),
       before[at],
       'the session still runs in the same process',
     )

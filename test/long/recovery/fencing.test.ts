@@ -6,7 +6,7 @@ import { dataDirectory } from '../../fixtures/atelier.ts'
 import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import { threeOf } from '../../fixtures/clients/three-of.ts'
 import { startTestCluster } from '../../fixtures/cluster.ts'
-import { placePlainIde, told, untilTold } from '../../fixtures/sessions/plain-ide.ts'
+import { placePlainIde, ideState, untilIdeState } from '../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../fixtures/until.ts'
 
 const directory = await dataDirectory(t)
@@ -37,7 +37,7 @@ const nodeNamed = async (name: string) =>
 
 await t.test('a server that has only lost its node keeps its sessions', async (t) => {
   const session = await user.start('jupyterlab', 'Active', { node: two.name })
-  const before = await told(user, session, 'remember')
+  const before = await ideState(user, session, 'remember')
   t.match(await user.request('POST', `/api/v1/nodes/${two.name}/declare-dead`), { status: 409 })
   await two.kill()
   t.match(await until(async () => (await nodeNamed(two.name))?.fenceProblem), 'still answers')
@@ -45,7 +45,7 @@ await t.test('a server that has only lost its node keeps its sessions', async (t
     body: { error: { message: /--force/ } },
   })
   await two.start()
-  t.strictSame(await untilTold(user, session), before)
+  t.strictSame(await untilIdeState(user, session), before)
   t.equal(await calls(), '')
 })
 
@@ -56,7 +56,7 @@ await t.test('the sessions of a silent server start again once it is switched of
   await three.die()
   t.equal((await user.session(session.id)).state, 'Lost')
   await writeFile(`${program}.off`, '')
-  await untilTold(user, session)
+  await untilIdeState(user, session)
   t.match(await user.session(session.id), { node: /node-[12]/, resumed: /server failed/ })
   t.equal(await calls(), 'node-3\n')
   t.ok((await nodeNamed(three.name))?.deadAt)
@@ -77,6 +77,6 @@ await t.test('the sessions of a removed node start again', async (t) => {
   await two.die()
   await user.untilState(session.id, 'Lost')
   t.match(await user.request('DELETE', `/api/v1/nodes/${two.name}`), { status: 204 })
-  await untilTold(user, session)
+  await untilIdeState(user, session)
   t.equal((await user.session(session.id)).node, one.name)
 })

@@ -12,7 +12,7 @@ import { startTestCluster, type TestCluster } from '../../fixtures/cluster.ts'
 import { untilSeen } from '../../fixtures/clients/cluster-view.ts'
 import { echoSocket } from '../../fixtures/network/echo-socket.ts'
 import { FaithfulSocket } from '../../fixtures/network/faithful-socket.ts'
-import { placePlainIde, told } from '../../fixtures/sessions/plain-ide.ts'
+import { placePlainIde, ideState } from '../../fixtures/sessions/plain-ide.ts'
 import { steadyLoad } from '../../fixtures/clients/steady-load.ts'
 import { until } from '../../fixtures/until.ts'
 
@@ -121,7 +121,7 @@ t.test('in single-node mode, the first node serves all browsers', async (t) => {
       for (const socket of sockets) socket.start(t)
       const allOpen = () => sockets.every(({ isOpen }) => isOpen)
       await until(allOpen)
-      const before = await Promise.all(sessions.map((session) => told(there, session)))
+      const before = await Promise.all(sessions.map((session) => ideState(there, session)))
 
       // The load uses no session of the other node, because those are unavailable while that node is down.
       const own = sessions.find(({ node }) => node === first.name)
@@ -141,7 +141,7 @@ t.test('in single-node mode, the first node serves all browsers', async (t) => {
       await load.stop()
       t.strictSame(load.failures.slice(0, 5), [], 'no request failed')
       t.comment(`${load.answered} requests, the slowest ${load.slowest.toFixed(0)} ms`)
-      const after = await Promise.all(sessions.map((session) => told(there, session)))
+      const after = await Promise.all(sessions.map((session) => ideState(there, session)))
       t.strictSame(after, before, 'the sessions are the same')
     },
   )

@@ -16,7 +16,7 @@ import { authority } from '../../fixtures/network/authority.ts'
 import { certificateOf, renew, startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
 import { untilSeen } from '../../fixtures/clients/cluster-view.ts'
 import { echoSocket } from '../../fixtures/network/echo-socket.ts'
-import { placePlainIde, told } from '../../fixtures/sessions/plain-ide.ts'
+import { placePlainIde, ideState } from '../../fixtures/sessions/plain-ide.ts'
 import { steadyRequests } from '../../fixtures/clients/steady-requests.ts'
 import { until } from '../../fixtures/until.ts'
 
@@ -57,7 +57,7 @@ t.test('a cluster without a load balancer uses TLS for all connections', async (
   })
 
   await t.test('a program in a session can call the API of its node', async (t) => {
-    const { pid } = await told(user, its)
+    const { pid } = await ideState(user, its)
     const jobs = await until(() => readFile(join(folder, 'jobs', `${pid}`), 'utf8').catch(() => ''))
     t.match(jobs, /^\{"items":\s*\[\]/)
   })

@@ -3,7 +3,7 @@ import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import { steadyRequests } from '../../fixtures/clients/steady-requests.ts'
 import { submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { replaceByEmptyDatabase } from '../../fixtures/postgres/empty-database.ts'
-import { plainIdesIn, untilTold } from '../../fixtures/sessions/plain-ide.ts'
+import { plainIdesIn, untilIdeState } from '../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../fixtures/until.ts'
 import { startTwoNodes, stop, takenBack, usedSession } from './two-nodes.ts'
 
@@ -32,7 +32,7 @@ t.test('running nodes fill an empty database', async (t) => {
     await two.kill()
     await two.start()
     await untilAllSeeAll(user, cluster)
-    for (const session of sessions) t.strictSame(await untilTold(user, session), session.state)
+    for (const session of sessions) t.strictSame(await untilIdeState(user, session), session.state)
     await scripts.release(held)
     await untilJob(user, job.id, { state: 'Finished' })
     t.equal(await scripts.runs(held), 1)
@@ -44,7 +44,7 @@ t.test('running nodes fill an empty database', async (t) => {
     await db.query('delete from atelier.sessions where id = $1', [session.id])
     await one.start()
     await user.untilState(session.id, 'Active')
-    t.strictSame(await untilTold(user, session), session.state)
+    t.strictSame(await untilIdeState(user, session), session.state)
   })
 
   await t.test(

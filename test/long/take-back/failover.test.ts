@@ -3,7 +3,7 @@ import type { JobJson } from '../../../src/api/jobs/job-json.ts'
 import { steadyRequests } from '../../fixtures/clients/steady-requests.ts'
 import { jobNow, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { replicatedDatabase, sql } from '../../fixtures/postgres/replicated-database.ts'
-import { plainIdesIn, untilTold } from '../../fixtures/sessions/plain-ide.ts'
+import { plainIdesIn, untilIdeState } from '../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../fixtures/until.ts'
 import { restart, startTwoNodes, stop, takenBack, usedSession } from './two-nodes.ts'
 
@@ -78,8 +78,8 @@ t.test('a standby is promoted while it lags', async (t) => {
       [later, restarted].every(({ id }) => takenBack([two], 'session').includes(id)),
     )
     t.strictSame((await load.stop()).failures, [])
-    t.strictSame(await untilTold(user, later), later.state)
-    t.strictSame(await untilTold(user, restarted), newestRun)
+    t.strictSame(await untilIdeState(user, later), later.state)
+    t.strictSame(await untilIdeState(user, restarted), newestRun)
   })
 
   await t.test('a stopped session stays stopped', async (t) => {

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import t from 'tap'
 import { TestCli } from '../../fixtures/cli.ts'
 import { submit, untilJob } from '../../fixtures/jobs/jobs.ts'
-import { plainIdesIn, untilTold } from '../../fixtures/sessions/plain-ide.ts'
+import { plainIdesIn, untilIdeState } from '../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../fixtures/until.ts'
 import { restart, startTwoNodes, stop, takenBack, usedSession } from './two-nodes.ts'
 
@@ -32,12 +32,12 @@ t.test('nodes take back what a backup does not contain', async (t) => {
 
   await t.test('a later session continues at its address', async (t) => {
     t.match(await user.untilState(later.id, 'Active'), { name: later.name, node: two.name })
-    t.strictSame(await untilTold(user, later), later.state)
+    t.strictSame(await untilIdeState(user, later), later.state)
   })
 
   await t.test('a restarted session keeps its newest run', async (t) => {
     await user.untilState(restarted.id, 'Active')
-    t.strictSame(await untilTold(user, restarted), newestRun)
+    t.strictSame(await untilIdeState(user, restarted), newestRun)
     t.strictSame(new Set(takenBack([one, two], 'session')), new Set([later.id, restarted.id]))
   })
 

@@ -4,7 +4,7 @@ import { dataDirectory } from '../../fixtures/atelier.ts'
 import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import { startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
 import { JobScripts } from '../../fixtures/jobs/jobs.ts'
-import { placePlainIde, told } from '../../fixtures/sessions/plain-ide.ts'
+import { placePlainIde, ideState } from '../../fixtures/sessions/plain-ide.ts'
 
 /** Starts two nodes with the plain IDE, and signs a user in at the first. Their addresses survive a restart. */
 export async function startTwoNodes(t: Test, options: Parameters<typeof startTestCluster>[1] = {}) {
@@ -21,7 +21,7 @@ export async function startTwoNodes(t: Test, options: Parameters<typeof startTes
 /** Starts a session on a node, and returns it with the state of its IDE after one change. */
 export async function usedSession(user: ApiUser, { name: node }: TestNode, more: object = {}) {
   const session = await user.start('jupyterlab', 'Active', { node, ...more })
-  return { ...session, state: await told(user, session, 'remember') }
+  return { ...session, state: await ideState(user, session, 'remember') }
 }
 
 /** Stops a session and waits until it has ended. */
@@ -34,7 +34,7 @@ export async function stop(user: ApiUser, { id }: Pick<SessionResponse, 'id'>): 
 export async function restart(user: ApiUser, session: Pick<SessionResponse, 'id' | 'url'>) {
   await user.request('POST', `/api/v1/sessions/${session.id}/restart`)
   await user.untilState(session.id, 'Active')
-  return told(user, session, 'remember')
+  return ideState(user, session, 'remember')
 }
 
 /** Returns the ids of the sessions or jobs that the nodes have logged as taken back. */

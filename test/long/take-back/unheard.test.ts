@@ -3,7 +3,7 @@ import t from 'tap'
 import { PostgresSessionStore } from '../../../src/database/stores/sessions/session-store.ts'
 import type { ApiUser } from '../../fixtures/api.ts'
 import { replicatedDatabase } from '../../fixtures/postgres/replicated-database.ts'
-import { untilTold } from '../../fixtures/sessions/plain-ide.ts'
+import { untilIdeState } from '../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../fixtures/until.ts'
 import { startTwoNodes, stop, usedSession } from './two-nodes.ts'
 
@@ -44,5 +44,5 @@ t.test("a failover loses changes that the sessions' node has not heard of", asyn
   t.strictSame(await statesAt(user), remaining)
   t.strictSame(await statesAt(atTwo), remaining)
   t.strictSame(new Set(given().map(({ session }) => session)), new Set(Object.keys(unheard)))
-  for (const each of [heard, stopped]) t.strictSame(await untilTold(user, each), each.state)
+  for (const each of [heard, stopped]) t.strictSame(await untilIdeState(user, each), each.state)
 })

@@ -8,7 +8,7 @@ import { TestCli } from '../../fixtures/cli.ts'
 import { newToken } from '../../fixtures/identity/user-access.ts'
 import { JobScripts, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { RELEASES, releasesSince } from '../../fixtures/releases/releases.ts'
-import { placePlainIde, told } from '../../fixtures/sessions/plain-ide.ts'
+import { placePlainIde, ideState } from '../../fixtures/sessions/plain-ide.ts'
 import { checkOutput, checkRows, storeData } from './stored-data.ts'
 
 const WITH_AUDIT_LOG = releasesSince('0.1.0').map(({ version }) => version)
@@ -27,7 +27,7 @@ for (const { version, program } of RELEASES) {
     await execa(process.execPath, [program, 'backup', backup, ...where])
 
     const session = await before.start('jupyterlab')
-    const ide = await told(before, session, 'remember')
+    const ide = await ideState(before, session, 'remember')
     const held = await scripts.held('held.sh', 5)
     const job = await submit(before, { script: held })
     await untilJob(before, job.id, { state: 'Running' })
@@ -46,7 +46,7 @@ for (const { version, program } of RELEASES) {
         t.equal(code, 0, 'the audit log continues', { stdout, stderr })
       }
       await user.untilState(session.id, 'Active')
-      t.strictSame(await told(user, session), ide, 'the IDE is the same process')
+      t.strictSame(await ideState(user, session), ide, 'the IDE is the same process')
       await scripts.release(held)
       t.equal((await untilJob(user, job.id, { state: 'Finished' })).exitCode, 5)
       t.equal(await scripts.runs(held), 1)
@@ -54,7 +54,7 @@ for (const { version, program } of RELEASES) {
       await user.untilState(session.id, 'Stopped')
       await user.request('POST', `/api/v1/sessions/${session.id}/restart`)
       await user.untilState(session.id, 'Active')
-      t.equal((await told(user, session)).remembered, 0, 'the session starts again')
+      t.equal((await ideState(user, session)).remembered, 0, 'the session starts again')
     })
 
     await t.test('makes a backup that this version restores', async (t) => {

@@ -3,7 +3,7 @@ import { appliedMigrations } from '../../../src/database/migrate.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { BUILT_PROGRAM, startTestCluster } from '../../fixtures/cluster.ts'
 import { programOf } from '../../fixtures/releases/releases.ts'
-import { placePlainIde, told } from '../../fixtures/sessions/plain-ide.ts'
+import { placePlainIde, ideState } from '../../fixtures/sessions/plain-ide.ts'
 
 t.test('a cluster of release 0.3.0 is upgraded only after all its nodes have ended', async (t) => {
   const cluster = await startTestCluster(t, {
@@ -19,7 +19,7 @@ t.test('a cluster of release 0.3.0 is upgraded only after all its nodes have end
   if (first === undefined || second === undefined) throw new Error('a node is missing')
   const before = await cluster.signIn(first)
   const session = await before.start('jupyterlab', 'Active', { node: first.name })
-  const ide = await told(before, session, 'remember')
+  const ide = await ideState(before, session, 'remember')
   const schema = await appliedMigrations(db)
   const boots = () => db.query('select name, boot_id, epoch from atelier.nodes order by name')
   const oldBoots = await boots()
@@ -31,7 +31,7 @@ t.test('a cluster of release 0.3.0 is upgraded only after all its nodes have end
   )
   t.strictSame(await appliedMigrations(db), schema, 'the refused node has not migrated')
   t.strictSame(await boots(), oldBoots, 'nor has it registered')
-  t.strictSame(await told(before, session), ide, 'the old nodes still serve')
+  t.strictSame(await ideState(before, session), ide, 'the old nodes still serve')
 
   await Promise.all([first.kill(), second.kill()])
   await first.change(BUILT_PROGRAM)
@@ -42,9 +42,9 @@ t.test('a cluster of release 0.3.0 is upgraded only after all its nodes have end
   )
   const user = before.at(first.address)
   await user.untilState(session.id, 'Active')
-  t.strictSame(await told(user, session), ide, 'the IDE is the same process')
+  t.strictSame(await ideState(user, session), ide, 'the IDE is the same process')
 
   t.match(await second.startInVain(), /updated by a newer Atelier/, '0.3.0 cannot return')
   await second.change(BUILT_PROGRAM)
-  t.strictSame(await told(before.at(second.address), session), ide)
+  t.strictSame(await ideState(before.at(second.address), session), ide)
 })

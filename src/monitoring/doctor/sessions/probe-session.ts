@@ -6,7 +6,7 @@ import type { DoctorContext } from '../doctor-context.ts'
 import { CheckSkipped } from '../check-skipped.ts'
 import { slurmOptions } from '../slurm/slurm-options.ts'
 import type { HttpResponse } from './browser.ts'
-import { toldBy } from './signed-in.ts'
+import { parseErrorMessage } from './signed-in.ts'
 
 const POLL_MS = 300
 const START_MS = 120_000
@@ -56,7 +56,7 @@ export async function withSession<T>(
     const choices = await choicesOf(context)
     const begin = performance.now()
     const { status, body } = await startHere(context, { ide, name: DOCTOR_SESSION, ...choices })
-    const said = toldBy(body) ?? `the node responded with status ${status}`
+    const said = parseErrorMessage(body) ?? `the node responded with status ${status}`
     if (body.includes('"IDE_MISSING"')) throw new CheckSkipped('This IDE is not installed.')
     if (NOT_FOR_THEM.some((code) => body.includes(`"${code}"`))) throw new CheckSkipped(said)
     if (status !== 201) throw new Error(said)

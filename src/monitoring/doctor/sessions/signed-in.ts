@@ -30,10 +30,12 @@ async function signInWith(browser: Browser, token: string): Promise<Browser> {
   if (status === 204 && cookie !== undefined) {
     return new Browser({ address: browser.address, cookie })
   }
-  throw new Error(`Signing in at ${browser.address} failed: ${toldBy(body) ?? `status ${status}`}`)
+  throw new Error(
+    `Signing in at ${browser.address} failed: ${parseErrorMessage(body) ?? `status ${status}`}`,
+  )
 }
 
 /** Returns the message of an error from Atelier, or undefined if the response has another source. */
-export function toldBy(body: string): string | undefined {
+export function parseErrorMessage(body: string): string | undefined {
   return /"message":\s*"((?:[^"\\]|\\.)*)"/.exec(body)?.[1]
 }

@@ -4,7 +4,7 @@ import type { ApiUser, SessionResponse } from '../../../fixtures/api.ts'
 import type { TestCluster } from '../../../fixtures/cluster.ts'
 import { sessionsAt, startOnEach, untilAllSeeAll } from '../../../fixtures/clients/cluster-view.ts'
 import { echoSocket } from '../../../fixtures/network/echo-socket.ts'
-import { told } from '../../../fixtures/sessions/plain-ide.ts'
+import { ideState } from '../../../fixtures/sessions/plain-ide.ts'
 import { sharedCluster } from '../../../fixtures/shared-cluster.ts'
 import { steadyRequests } from '../../../fixtures/clients/steady-requests.ts'
 import { until } from '../../../fixtures/until.ts'
@@ -48,11 +48,11 @@ async function throughout(
   const ways = cluster.nodes.flatMap((node, at) =>
     sessions.flatMap((session, of) => (of === (at + 2) % 3 ? [] : [{ node, session }])),
   )
-  const before = await Promise.all(sessions.map((session) => told(user, session, 'remember')))
+  const before = await Promise.all(sessions.map((session) => ideState(user, session, 'remember')))
   const epochs = await epochsOf(cluster)
   const since = cluster.nodes.map((node) => node.log().length)
   const requests = ways.map(({ node, session }) =>
-    steadyRequests(t, async () => void (await told(user.at(node.address), session))),
+    steadyRequests(t, async () => void (await ideState(user.at(node.address), session))),
   )
   const sockets = await Promise.all(
     ways.map(({ node, session }) => echoSocket(user.at(node.address), session)),
@@ -81,7 +81,7 @@ async function throughout(
   }
   for (const socket of sockets) socket.close()
   t.strictSame(
-    await Promise.all(sessions.map((session) => told(user, session))),
+    await Promise.all(sessions.map((session) => ideState(user, session))),
     before,
     'each session is the same process with the same data',
   )

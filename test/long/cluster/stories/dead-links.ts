@@ -7,7 +7,7 @@ import type { TestCluster, TestNode } from '../../../fixtures/cluster.ts'
 import { startOnEach } from '../../../fixtures/clients/cluster-view.ts'
 import { FaithfulSocket } from '../../../fixtures/network/faithful-socket.ts'
 import { commandOn, type TestHost } from '../../../fixtures/network/network.ts'
-import { told } from '../../../fixtures/sessions/plain-ide.ts'
+import { ideState } from '../../../fixtures/sessions/plain-ide.ts'
 import { sharedCluster } from '../../../fixtures/shared-cluster.ts'
 import { longestSilence, seconds } from '../../../fixtures/network/socket-silence.ts'
 import { steadyLoad } from '../../../fixtures/clients/steady-load.ts'
@@ -90,7 +90,7 @@ export async function nodesApart(t: Test, balancers: readonly Balancer[]): Promi
   const { cluster, nodes, user } = await sharedCluster()
   const [one, two] = nodes
   const sessions = await startOnEach(user, cluster)
-  const before = await Promise.all(sessions.map((session) => told(user, session, 'remember')))
+  const before = await Promise.all(sessions.map((session) => ideState(user, session, 'remember')))
   const fronts = await startFronts(t, { cluster, user, nodes: [one, two], balancers })
   const sockets = fronts.map((front) =>
     Array.from({ length: SOCKETS }, (_, at) => {
@@ -114,7 +114,7 @@ export async function nodesApart(t: Test, balancers: readonly Balancer[]): Promi
   }
   for (const { address, name } of [one, two]) {
     const there = user.at(address)
-    const now = await Promise.all(sessions.map((session) => told(there, session)))
+    const now = await Promise.all(sessions.map((session) => ideState(there, session)))
     t.strictSame(now, before, `${name} reaches all sessions`)
   }
   await until(() => sockets.flat().every(({ isOpen }) => isOpen))

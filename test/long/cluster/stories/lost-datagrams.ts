@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Test } from 'tap'
 import type { LogLine } from '../../../fixtures/cluster.ts'
 import { sessionsAt, startOnEach, untilAllSeeAll } from '../../../fixtures/clients/cluster-view.ts'
-import { told } from '../../../fixtures/sessions/plain-ide.ts'
+import { ideState } from '../../../fixtures/sessions/plain-ide.ts'
 import { sharedCluster } from '../../../fixtures/shared-cluster.ts'
 import { until } from '../../../fixtures/until.ts'
 
@@ -16,7 +16,7 @@ export async function lostDatagrams(t: Test, lastsMs: number): Promise<void> {
   const sessions = await startOnEach(user, cluster)
   const since = cluster.nodes.map((node) => node.log().length)
   const deathsAt = (at: number) => deathsIn(cluster.nodes[at]?.log().slice(since[at]) ?? [])
-  const before = await Promise.all(sessions.map((session) => told(user, session, 'remember')))
+  const before = await Promise.all(sessions.map((session) => ideState(user, session, 'remember')))
 
   // Each node drops incoming datagrams, so that every connection is affected in both directions.
   for (const { host } of cluster.nodes) host?.loseDatagrams(LOST_PERCENT)
@@ -39,7 +39,7 @@ export async function lostDatagrams(t: Test, lastsMs: number): Promise<void> {
     for (const { id } of sessions)
       t.match(seen.get(id), { state: 'Active', reason: null, reachable: true })
   }
-  t.strictSame(await Promise.all(sessions.map((session) => told(user, session))), before)
+  t.strictSame(await Promise.all(sessions.map((session) => ideState(user, session))), before)
 }
 
 interface Death {

@@ -4,7 +4,7 @@ import { TestCli } from '../../../fixtures/cli.ts'
 import type { TestCluster, TestNode } from '../../../fixtures/cluster.ts'
 import { sessionsAt, untilSeen, untilStateAt } from '../../../fixtures/clients/cluster-view.ts'
 import { FaithfulSocket } from '../../../fixtures/network/faithful-socket.ts'
-import { endedGently, plainIdesIn, told } from '../../../fixtures/sessions/plain-ide.ts'
+import { endedGently, plainIdesIn, ideState } from '../../../fixtures/sessions/plain-ide.ts'
 import { type SharedCluster, sharedCluster } from '../../../fixtures/shared-cluster.ts'
 import { until } from '../../../fixtures/until.ts'
 
@@ -43,7 +43,7 @@ export async function lostNode(t: Test, leasesCut: number): Promise<void> {
 
 async function cutOff(t: Test, { cluster, nodes, user, far }: Stage, leases: number) {
   const session = await startOn(user, far)
-  const kept = await told(user, session, 'remember')
+  const kept = await ideState(user, session, 'remember')
   const [before] = await renewalOf(cluster, far)
   far.host?.cutFrom(nodes.flatMap(({ host }) => host?.address ?? []))
   await untilSeen(user, nodes, 'far', 'failed')
@@ -56,10 +56,10 @@ async function cutOff(t: Test, { cluster, nodes, user, far }: Stage, leases: num
     const seen = await sessionsAt(user.at(node.address))
     t.match(seen.get(session.id), { state: 'Active' }, `at ${node.name}`)
   }
-  t.strictSame(await told(user.at(far.address), session), kept)
+  t.strictSame(await ideState(user.at(far.address), session), kept)
   far.host?.heal()
   await untilSeen(user, nodes, 'far', 'alive')
-  t.strictSame(await until(() => told(user, session).catch(() => undefined)), kept)
+  t.strictSame(await until(() => ideState(user, session).catch(() => undefined)), kept)
   await remove(user, session)
 }
 
@@ -100,7 +100,7 @@ async function tunnelsEnd(t: Test, { nodes, user, far }: Stage) {
 
 async function oldIdeIsFenced(t: Test, { nodes, user, far }: Stage) {
   const session = await startOn(user, far)
-  const old = await told(user, session)
+  const old = await ideState(user, session)
   const socket = new FaithfulSocket({ user: user.at(far.address), path: `${session.url}api/echo` })
   socket.start(t)
   await until(() => socket.isOpen)
@@ -113,7 +113,7 @@ async function oldIdeIsFenced(t: Test, { nodes, user, far }: Stage) {
   t.equal((await browser.fetch(`${session.url}api/told`)).status, 503)
   await until(() => socket.opened > 1)
   heal()
-  t.not((await until(() => told(browser, session).catch(() => undefined))).pid, old.pid)
+  t.not((await until(() => ideState(browser, session).catch(() => undefined))).pid, old.pid)
   await untilSeen(user, nodes, 'far', 'alive')
   await remove(user, session)
   await until(async () => (await plainIdesIn(far.directory)).length === 0)
@@ -121,19 +121,19 @@ async function oldIdeIsFenced(t: Test, { nodes, user, far }: Stage) {
 
 async function processAway(t: Test, { cluster, nodes, user, far, ides }: Stage) {
   const [again, left] = [await startOn(user, far), await startOn(user, far)]
-  const kept = await told(user, left, 'remember')
-  const old = await told(user, again)
+  const kept = await ideState(user, left, 'remember')
+  const old = await ideState(user, again)
   await far.kill()
   for (const session of [again, left]) await untilStateAt(user, nodes, session, 'Lost')
   const moved = await startAgain(t, user, again)
-  const { pid } = await told(user, moved)
+  const { pid } = await ideState(user, moved)
   t.not(pid, old.pid)
 
   await far.start()
   await untilStateAt(user, [...nodes, far], left, 'Active')
   const through = user.at(nodes[1].address)
   t.strictSame(
-    await told(through, left),
+    await ideState(through, left),
     kept,
     'the session is the same process with the same data',
   )
@@ -147,7 +147,7 @@ async function processAway(t: Test, { cluster, nodes, user, far, ides }: Stage) 
   )
   t.match(await user.session(again.id), { state: 'Active', node: moved.node })
   t.equal(await epochOf(cluster, again), 2)
-  t.match(await told(user.at(far.address), again), { pid }, 'the new process still runs')
+  t.match(await ideState(user.at(far.address), again), { pid }, 'the new process still runs')
   t.same(await allPlainIdes([...nodes, far]), sorted([kept.pid, pid]), 'each session runs once')
   for (const session of [again, left]) await remove(user, session)
 }
@@ -171,7 +171,7 @@ async function serverDies(t: Test, { cluster, nodes, user, far }: Stage) {
   const moved = await startAgainByCommand(user, again)
   t.match(moved, { id: again.id, state: 'Active' })
   t.not(moved.node, 'far')
-  const { pid } = await told(there, moved)
+  const { pid } = await ideState(there, moved)
   t.equal(await epochOf(cluster, again), 2)
   t.match(await user.session(left.id), { state: 'Lost', node: 'far' })
 
@@ -183,7 +183,7 @@ async function serverDies(t: Test, { cluster, nodes, user, far }: Stage) {
     reason: /^It ended while .+ lost\. The job was killed from outside/,
   })
   t.match(await user.session(again.id), { state: 'Active', node: moved.node })
-  const same = await until(() => told(user.at(far.address), again).catch(() => undefined))
+  const same = await until(() => ideState(user.at(far.address), again).catch(() => undefined))
   t.strictSame(same, { pid, remembered: 0 })
   t.same(
     await allPlainIdes([...nodes, far]),

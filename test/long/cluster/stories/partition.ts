@@ -3,7 +3,7 @@ import type { Test } from 'tap'
 import type { ApiUser, SessionResponse } from '../../../fixtures/api.ts'
 import type { TestCluster, TestNode } from '../../../fixtures/cluster.ts'
 import { sessionsAt, startOnEach, untilAllSeeAll } from '../../../fixtures/clients/cluster-view.ts'
-import { plainIdesIn, told } from '../../../fixtures/sessions/plain-ide.ts'
+import { plainIdesIn, ideState } from '../../../fixtures/sessions/plain-ide.ts'
 import { sharedCluster } from '../../../fixtures/shared-cluster.ts'
 import { steadyRequests } from '../../../fixtures/clients/steady-requests.ts'
 import { threeOf } from '../../../fixtures/clients/three-of.ts'
@@ -19,7 +19,7 @@ export async function partition(t: Test, lastsMs: number): Promise<void> {
   const [one, two, three] = nodes
   const sessions = threeOf(await startOnEach(user, cluster))
   const [first, second, third] = sessions
-  const before = await Promise.all(sessions.map((session) => told(user, session, 'remember')))
+  const before = await Promise.all(sessions.map((session) => ideState(user, session, 'remember')))
   const epochs = await epochsOf(cluster)
   const ides = await idesOf(cluster)
   const since = nodes.map((node) => node.log().length)
@@ -31,7 +31,7 @@ export async function partition(t: Test, lastsMs: number): Promise<void> {
     ...[one, two].flatMap((node) => [first, second].map((session) => ({ through: node, session }))),
     { through: three, session: third },
   ].map(({ through, session }) =>
-    steadyRequests(t, async () => void (await told(user.at(through.address), session))),
+    steadyRequests(t, async () => void (await ideState(user.at(through.address), session))),
   )
   await Promise.all([
     ...[one, two].map((node) => tellsOf(t, { user, through: node, session: third })),
@@ -58,7 +58,7 @@ export async function partition(t: Test, lastsMs: number): Promise<void> {
     }
     // An attempt to connect that began during the partition may fail later, so the first requests may be refused.
     const after = await until(() =>
-      Promise.all(sessions.map((session) => told(there, session))).catch(() => undefined),
+      Promise.all(sessions.map((session) => ideState(there, session))).catch(() => undefined),
     )
     t.strictSame(
       after,

@@ -4,7 +4,7 @@ import { BALANCERS, startBalancer } from '../../../fixtures/network/balancers.ts
 import type { LogLine, TestNode } from '../../../fixtures/cluster.ts'
 import { startOnEach, untilAllSeeAll } from '../../../fixtures/clients/cluster-view.ts'
 import { FaithfulSocket } from '../../../fixtures/network/faithful-socket.ts'
-import { told } from '../../../fixtures/sessions/plain-ide.ts'
+import { ideState } from '../../../fixtures/sessions/plain-ide.ts'
 import { sharedCluster } from '../../../fixtures/shared-cluster.ts'
 import { steadyLoad } from '../../../fixtures/clients/steady-load.ts'
 import { until } from '../../../fixtures/until.ts'
@@ -62,7 +62,7 @@ export async function nobodyNotices(t: Test, troubles: readonly Trouble[]): Prom
   )
   const allOpen = () => fronts.every(({ sockets }) => sockets.every(({ isOpen }) => isOpen))
   await until(allOpen)
-  const before = await Promise.all(sessions.map((session) => told(user, session)))
+  const before = await Promise.all(sessions.map((session) => ideState(user, session)))
 
   for (const { name, begins, ends } of troubles) {
     await t.test(`a node ${name}`, async (t) => {
@@ -97,7 +97,7 @@ export async function nobodyNotices(t: Test, troubles: readonly Trouble[]): Prom
     })
   }
   t.strictSame(
-    await Promise.all(sessions.map((session) => told(user, session))),
+    await Promise.all(sessions.map((session) => ideState(user, session))),
     before,
     'the sessions are the same',
   )
