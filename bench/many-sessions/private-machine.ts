@@ -10,7 +10,7 @@ import {
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { systemCode } from '../../src/errors.ts'
-import { ownTrackingPlace } from '../../src/launcher/plugins/local/cgroup-places.ts'
+import { ownTrackingCgroup } from '../../src/launcher/plugins/local/cgroup-places.ts'
 import { cgroupOfScratch } from '../../src/launcher/plugins/local/tracking-cgroups.ts'
 import { SERVERS } from './load-plan.ts'
 
@@ -80,7 +80,7 @@ export function privateMachine(
 
 /** Removes the cgroups of the killed sessions, which no namespace contains. Runs synchronously, also at the exit. */
 export function removeCgroups(directory: string): void {
-  const place = ownTrackingPlace()
+  const place = ownTrackingCgroup()
   if (place === undefined) return
   const deadline = performance.now() + EXIT_MS
   const remove = (folder: string): void => {

@@ -75,11 +75,11 @@ export function queryList<const T extends readonly [string, ...string[]]>(words:
 }
 
 /** The highest byte or line number that a request can contain. */
-export const LAST_PLACE = 999_999_999_999_999
+export const MAX_POSITION = 999_999_999_999_999
 
 /** Schema of a byte or line number, counted from 0, with the default `standard`. */
-export function queryPlace(standard = 0) {
-  return queryInteger(0, LAST_PLACE, standard)
+export function queryPosition(standard = 0) {
+  return queryInteger(0, MAX_POSITION, standard)
 }
 
 /** The end of a page: the last item's sort value and id. */

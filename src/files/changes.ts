@@ -5,7 +5,7 @@ import { AtelierError, systemCode } from '../errors.ts'
 import { PIN, withPinned } from '../system/files/pinned.ts'
 import { type Bytes, onDisk, readName, readPath, shownText, writePath } from './path-text.ts'
 import { about, problemWith } from './problems.ts'
-import type { Place } from './protocol.ts'
+import type { NamedPath } from './protocol.ts'
 import { makeFolderIn, share, sharedFolderOf } from './shared-folder.ts'
 
 /** File systems without hard links report one of these. Linux also refuses links to some files of other accounts. */
@@ -19,7 +19,7 @@ export class OtherFileSystem extends AtelierError {
 }
 
 /** Creates a folder, with the folders above it that are missing. Throws FILE_EXISTS. */
-export async function createFolder(ask: { folder: string; name: string }): Promise<Place> {
+export async function createFolder(ask: { folder: string; name: string }): Promise<NamedPath> {
   const path = posix.join(readPath(ask.folder), readName(ask.name, { isDeep: true }))
   await about(path, 'create', async () => {
     const shared = await sharedFolderOf(posix.dirname(path))
@@ -31,7 +31,7 @@ export async function createFolder(ask: { folder: string; name: string }): Promi
 }
 
 /** Renames a file, folder or link within its folder. Throws FILE_EXISTS if another one has the name. */
-export async function renameFile(ask: { path: string; name: string }): Promise<Place> {
+export async function renameFile(ask: { path: string; name: string }): Promise<NamedPath> {
   const path = readPath(ask.path)
   const name = readName(ask.name)
   const target = posix.join(posix.dirname(path), name)

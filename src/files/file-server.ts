@@ -15,7 +15,7 @@ import type {
   Removal,
   Script,
   UploadPart,
-  UploadPlace,
+  UploadLocation,
 } from './protocol.ts'
 import { Relocations } from './relocation.ts'
 import { runScript } from './scripts.ts'
@@ -64,8 +64,8 @@ export function fileServer(deps: FileServerDeps): Server {
     bin: json((ask: { readonly near?: string }) => bin.list(ask)),
     restore: json((ask: Paths) => bin.restore(ask)),
     erase: json((ask: Paths) => bin.erase(ask)),
-    'upload-state': json((ask: UploadPlace) => uploads.state(ask)),
-    'cancel-upload': json((ask: UploadPlace) => uploads.cancel(ask)),
+    'upload-state': json((ask: UploadLocation) => uploads.state(ask)),
+    'cancel-upload': json((ask: UploadLocation) => uploads.cancel(ask)),
     upload: async (request, response, ask: UploadPart) =>
       send(response, await uploads.receive(ask, request)),
     read: async (_request, response, ask: ContentQuery) => {

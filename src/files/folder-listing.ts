@@ -7,7 +7,7 @@ import { nameFilter } from './name-filter.ts'
 import { otherDisk } from './other-disk.ts'
 import { type Bytes, onDisk, readPath, shownText, writePath } from './path-text.ts'
 import { problemWith } from './problems.ts'
-import type { FileEntry, FolderPage, FolderQuery, Place } from './protocol.ts'
+import type { FileEntry, FolderPage, FolderQuery, NamedPath } from './protocol.ts'
 
 /** How many entries are examined at the same time. */
 const AT_ONCE = 256
@@ -180,7 +180,7 @@ function timeOf(found: Stats | null): string {
   return Number.isNaN(time.getTime()) ? new Date(0).toISOString() : time.toISOString()
 }
 
-function trailOf(folder: Bytes): readonly Place[] {
+function trailOf(folder: Bytes): readonly NamedPath[] {
   const parts = folder.split('/').filter((part) => part !== '')
   const above = parts.map((part, n) => ({
     name: shownText(part),

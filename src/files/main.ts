@@ -2,7 +2,7 @@
 import { chmodSync } from 'node:fs'
 import { env, exit } from 'node:process'
 import { fileServer } from './file-server.ts'
-import { ownPlaces } from './own-places.ts'
+import { ownPaths } from './own-places.ts'
 
 /** The server ends if no node has come by then, in ms. */
 const ALONE_MS = 60_000
@@ -10,7 +10,7 @@ const ALONE_MS = 60_000
 const { ATELIER_SOCKET: socket, ...environment } = env
 const alone = setTimeout(() => exit(0), ALONE_MS)
 const server = fileServer({
-  ...ownPlaces(environment),
+  ...ownPaths(environment),
   environment,
   onUsed: () => clearTimeout(alone),
   onUnused() {

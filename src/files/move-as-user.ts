@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import { FileBin } from './bin.ts'
-import { ownPlaces } from './own-places.ts'
+import { ownPaths } from './own-places.ts'
 import { readPath, writePath } from './path-text.ts'
 import { about } from './problems.ts'
 import { Relocations } from './relocation.ts'
@@ -11,7 +11,7 @@ export async function moveAsUser(
   path: string,
   newPath: string,
 ): Promise<{ readonly newPath: string; readonly note: string | null }> {
-  const places = ownPlaces(environment)
+  const places = ownPaths(environment)
   const relocations = new Relocations({ bin: new FileBin(places), home: places.home })
   const [from, to] = [readPath(resolve(path)), readPath(resolve(newPath))]
   const note = await about(from, 'move', () => relocations.moveToPath(from, to))

@@ -15,13 +15,13 @@ export interface FolderQuery {
 }
 
 /** A folder with its name for people and its path for the API. */
-export interface Place {
+export interface NamedPath {
   readonly name: string
   readonly path: string
 }
 
 /** An entry of a folder. */
-export interface FileEntry extends Place {
+export interface FileEntry extends NamedPath {
   readonly kind: 'directory' | 'file' | 'other'
   readonly size: number
   readonly modifiedAt: string
@@ -32,7 +32,7 @@ export interface FileEntry extends Place {
 export interface FolderPage {
   readonly path: string
   readonly parent: string | null
-  readonly trail: readonly Place[]
+  readonly trail: readonly NamedPath[]
   readonly writable: boolean
   /** In bytes, if the folder is on another disk than the home. */
   readonly disk?: { readonly used: number; readonly free: number } | undefined
@@ -42,14 +42,14 @@ export interface FolderPage {
 }
 
 /** The place of an upload: its folder, the name in it, and the id that the client has chosen. */
-export interface UploadPlace {
+export interface UploadLocation {
   readonly id: string
   readonly folder: string
   readonly name: string
 }
 
 /** A part of an upload. */
-export interface UploadPart extends UploadPlace {
+export interface UploadPart extends UploadLocation {
   readonly offset: number
   /** The size of the whole file. */
   readonly size: number
@@ -71,7 +71,7 @@ export interface Moved {
 }
 
 /** An entry of the bin. */
-export interface BinEntry extends Place {
+export interface BinEntry extends NamedPath {
   readonly kind: FileEntry['kind']
   readonly size: number
   /** Where it was. */

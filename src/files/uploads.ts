@@ -19,7 +19,7 @@ import type { FileBin } from './bin.ts'
 import { moveTo } from './changes.ts'
 import { PARTIAL, removeAbandoned } from './drafts.ts'
 import { about, problemWith } from './problems.ts'
-import type { UploadPart, UploadPlace } from './protocol.ts'
+import type { UploadPart, UploadLocation } from './protocol.ts'
 import { makeFolderIn, share, sharedFolderOf } from './shared-folder.ts'
 
 /**
@@ -57,14 +57,14 @@ export class Uploads {
   }
 
   /** Returns where to continue an upload. */
-  async state(place: UploadPlace): Promise<UploadState> {
+  async state(place: UploadLocation): Promise<UploadState> {
     const { partial } = await placesOf(place)
     await this.#stop(partial)
     return { offset: await this.#offset(partial), path: null }
   }
 
   /** Deletes an incomplete upload. */
-  async cancel(place: UploadPlace): Promise<void> {
+  async cancel(place: UploadLocation): Promise<void> {
     const { partial } = await placesOf(place)
     await this.#stop(partial)
     await this.#discard(partial)
@@ -176,7 +176,7 @@ async function placesOf({
   id,
   folder,
   name,
-}: UploadPlace): Promise<{ readonly partial: Bytes; readonly target: Bytes }> {
+}: UploadLocation): Promise<{ readonly partial: Bytes; readonly target: Bytes }> {
   const wanted = posix.join(readPath(folder), readName(name, { isDeep: true }))
   const real = await realpath(onDisk(wanted), { encoding: 'buffer' }).catch(() => undefined)
   const target = real?.toString('latin1') ?? wanted

@@ -1,6 +1,6 @@
 import type { BuiltInIde } from '../config/ide-names.ts'
 import type { ChosenApp } from './apps/chosen-app.ts'
-import type { ChosenVersions, LanguagePlaces } from './environments/language-version.ts'
+import type { ChosenVersions, LanguagePaths } from './environments/language-version.ts'
 
 /**
  * The command line program of Atelier, for use in sessions: absolute paths, or `$NAME` for the value of an environment
@@ -38,7 +38,7 @@ export interface IdeContext {
   /** The directory of team folders. Sessions link those of their user in ~/teams. */
   readonly teamsDirectory?: string | undefined
   /** The configured places of R, among which a project finds its version. */
-  readonly rPlaces?: LanguagePlaces | undefined
+  readonly rPaths?: LanguagePaths | undefined
   /** The URLs of the site's package repositories. */
   readonly repositories?:
     | { readonly r?: string | undefined; readonly python?: string | undefined }
@@ -179,7 +179,7 @@ export interface IdeDeps {
   /** What the node's installation adds to the context of each session. */
   readonly installation?: Pick<
     IdeContext,
-    'jupyterBuild' | 'idesDirectory' | 'teamsDirectory' | 'rPlaces' | 'repositories'
+    'jupyterBuild' | 'idesDirectory' | 'teamsDirectory' | 'rPaths' | 'repositories'
   >
   /** Whether Jupyter keeps the output that arrives while no page is open. */
   readonly keepsOutput?: boolean | undefined

@@ -56,8 +56,8 @@ export class Ides {
   readonly #appInPod: Ide
   /** See `IdeContext.jupyterBuild`. */
   readonly jupyterBuild: string
-  /** See `IdeContext.rPlaces`. */
-  readonly rPlaces: IdeContext['rPlaces']
+  /** See `IdeContext.rPaths`. */
+  readonly rPaths: IdeContext['rPaths']
   readonly repositories: IdeContext['repositories']
 
   /**
@@ -77,7 +77,7 @@ export class Ides {
     keepsOutput?: boolean
     /** The gallery of VS Code's extensions. */
     gallery?: string | undefined
-    rPlaces?: IdeContext['rPlaces']
+    rPaths?: IdeContext['rPaths']
     repositories?: IdeContext['repositories']
     teamsDirectory?: string | undefined
     /** Like `process.arch`, which is the default. */
@@ -97,11 +97,11 @@ export class Ides {
       isInImages: this.#inImages.includes('rstudio'),
     })
     this.jupyterBuild = familyPaths(options.directory, 'jupyter').link
-    this.rPlaces = options.rPlaces
+    this.rPaths = options.rPaths
     this.repositories = options.repositories
-    const { jupyterBuild, rPlaces, repositories } = this
+    const { jupyterBuild, rPaths, repositories } = this
     const { directory: idesDirectory, teamsDirectory } = options
-    const installation = { jupyterBuild, rPlaces, repositories, idesDirectory, teamsDirectory }
+    const installation = { jupyterBuild, rPaths, repositories, idesDirectory, teamsDirectory }
     this.#app = new App({ installation })
     this.#appInPod = new App({ installation, hasOwnNetwork: true })
     const { keepsOutput, gallery } = options
@@ -265,7 +265,7 @@ export function configuredIdes(config: Config, log: Log): Ides {
     hasOtherHosts: hasOtherHosts(config),
     keepsOutput,
     gallery,
-    rPlaces: config.r,
+    rPaths: config.r,
     repositories: { r: config.r.repository, python: config.python.index },
     teamsDirectory: config.teams.directory,
     log,

@@ -84,7 +84,7 @@ interface GossipPlace {
  * Chooses the gossip address: `gossip.host`, or the address at which other nodes reach this one. If
  * this server does not have that address, for example behind NAT, gossip binds to all interfaces.
  */
-export function gossipPlace(known: {
+export function chooseGossipAddress(known: {
   /** The configured `gossip.host`, if any. */
   readonly configured: string | undefined
   /** The IP addresses of the host name in this node's URL. */

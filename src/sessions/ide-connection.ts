@@ -18,16 +18,16 @@ const BUFFER_BYTES = 65_536
  * How to reach an IDE: by its socket on this server, or through the agent beside it on another host,
  * with the agent's key.
  */
-export type IdePlace =
+export type IdeAddress =
   | Extract<Location, { kind: 'socket' }>
   | (Extract<Location, { kind: 'address' }> & { readonly key: Buffer })
 
 /** Returns how to reach the IDE of a session. `keyOf` returns the key of the session's agent. */
-export function idePlace(
+export function ideAddress(
   session: Session,
   location: Location,
   keyOf: (session: Session) => Buffer,
-): IdePlace {
+): IdeAddress {
   return location.kind === 'socket' ? location : { ...location, key: keyOf(session) }
 }
 
@@ -37,7 +37,7 @@ export function idePlace(
  * account than its directory: the session owns the directory and could put a link there.
  */
 export async function connectToIde(
-  place: IdePlace,
+  place: IdeAddress,
   timeout: number,
   busy = timeout,
 ): Promise<Socket> {
@@ -57,7 +57,7 @@ export async function connectToIde(
 
 /** Connects to the SSH front beside an IDE, like `connectToIde`. Throws SSH_UNAVAILABLE if the session has none. */
 export async function connectToSsh(
-  place: IdePlace,
+  place: IdeAddress,
   timeout: number,
   busy: number,
 ): Promise<Socket> {
@@ -72,7 +72,7 @@ export async function connectToSsh(
 
 /** Returns a connector for undici that works like `connectToIde`. */
 export function ideConnector(
-  place: IdePlace,
+  place: IdeAddress,
   timeout: number,
   busy = timeout,
 ): buildConnector.connector {
@@ -139,7 +139,7 @@ export class IdeProbe {
 
   /** `headersOf` returns additional headers for a path. */
   constructor(deps: {
-    place: IdePlace
+    place: IdeAddress
     headers: Headers
     headersOf?: (path: string) => Headers | undefined
   }) {

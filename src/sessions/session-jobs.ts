@@ -13,7 +13,7 @@ import type { Launcher } from '../launcher/service/launcher.ts'
 import type { RowCopies } from '../launcher/row-copies.ts'
 import { copyOfSession, runKey, type SessionCopy } from './take-back/session-copy.ts'
 import { jobLimits } from './grants.ts'
-import { idePlace, IdeProbe } from './ide-connection.ts'
+import { ideAddress, IdeProbe } from './ide-connection.ts'
 import { socketAppears, withScriptInEnvironment } from './ide-start.ts'
 import type { IdeName } from '../config/ide-names.ts'
 import type { Runtimes } from './runtimes.ts'
@@ -300,7 +300,7 @@ export class SessionJobs {
     const ide = this.#deps.ideOf(session.ide)
     const prefix = `/s/${session.id}`
     const probe = new IdeProbe({
-      place: idePlace(session, location, this.#deps.agentKeyOf),
+      place: ideAddress(session, location, this.#deps.agentKeyOf),
       headers: ide.headers(this.#deps.secretOf(session)),
       headersOf: (path) =>
         ide.requestHeaders?.({ prefix, url: `http://localhost${prefix}${path}` }),

@@ -4,7 +4,7 @@ import type { Config } from '../config.ts'
 import { versionJson, versionLines } from '../ides/environments/language-version.ts'
 import { createLog } from '../log.ts'
 import { configuredIdes } from '../ides/ides.ts'
-import { versionPlaces } from '../ides/environments/versions.ts'
+import { versionPaths } from '../ides/environments/versions.ts'
 import { versionsScript } from '../ides/environments/versions-script.ts'
 
 /** The PATH with which a session starts. */
@@ -43,7 +43,7 @@ async function scan({ config, root, self, sudoUser }: VersionContext): Promise<s
   }
   const { uid, gid, home, shell } = account
   const become = root ? ['setpriv', `--reuid=${uid}`, `--regid=${gid}`, '--init-groups', '--'] : []
-  const script = versionsScript(versionPlaces(config))
+  const script = versionsScript(versionPaths(config))
   // If there is no account to switch to, env(1) just runs the command.
   const { stdout } = await execa(
     'env',

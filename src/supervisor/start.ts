@@ -1,7 +1,7 @@
 import type { Config } from '../config.ts'
 import { CGROUPS_FIX, configuredLimits } from '../config/configured-limits.ts'
 import { expiryWarning } from '../gateway/certificate-pair.ts'
-import { ownCgroupPlaces, unenforcedLimits } from '../launcher/plugins/local/cgroup-places.ts'
+import { ownCgroupPaths, unenforcedLimits } from '../launcher/plugins/local/cgroup-places.ts'
 import { unenforcedSentence } from '../launcher/unenforced-limits.ts'
 import { addressOf } from './address.ts'
 import { writeInstance } from './instance-file.ts'
@@ -49,7 +49,7 @@ export async function startAtelier(context: StartContext): Promise<void> {
 
 /** The Launcher is a child of this process, and has its cgroups. */
 function limitsWarning(config: Config): string | undefined {
-  const unenforced = unenforcedLimits(ownCgroupPlaces())
+  const unenforced = unenforcedLimits(ownCgroupPaths())
   const problem = unenforcedSentence(
     configuredLimits(config).filter((type) => unenforced.includes(type)),
   )

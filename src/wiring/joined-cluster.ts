@@ -21,7 +21,7 @@ import { checkCluster, checkOthers, JoinError, type OwnFacts } from '../nodes/no
 import { type ClusterRow, type NodeStore, PROTOCOL } from '../nodes/cluster-node.ts'
 import {
   addressesOf,
-  gossipPlace,
+  chooseGossipAddress,
   interfaceAddresses,
   ownUrl,
   withPort,
@@ -261,7 +261,7 @@ function plainUrl(config: Config): string {
 }
 
 async function gossipPlaceOf(config: Config, url: string) {
-  return gossipPlace({
+  return chooseGossipAddress({
     configured: config.gossip.host,
     reached: await addressesOf(new URL(url).hostname),
     interfaces: interfaceAddresses(true),

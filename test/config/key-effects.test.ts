@@ -16,7 +16,7 @@ import { type Config, dataPaths } from '../../src/config.ts'
 import { chooseApp } from '../../src/ides/apps/chosen-app.ts'
 import { withNeedsOf } from '../../src/sessions/app-needs.ts'
 import { configuredIdes } from '../../src/ides/ides.ts'
-import { versionPlaces } from '../../src/ides/environments/versions.ts'
+import { versionPaths } from '../../src/ides/environments/versions.ts'
 import { versionsScript } from '../../src/ides/environments/versions-script.ts'
 import { allowedWords, commandChoices } from '../../src/jobs/requests/allowed-commands.ts'
 import { seedsOf } from '../../src/nodes/known-nodes.ts'
@@ -56,7 +56,7 @@ const grantOfOne = (setting: string) => {
 }
 
 const scanOf = (...settings: string[]): string =>
-  versionsScript(versionPlaces(configOf(...settings)))
+  versionsScript(versionPaths(configOf(...settings)))
 
 const customPlacement = (t: Test, script: string, ...settings: string[]) => {
   const file = join(t.testdir(), 'choose')

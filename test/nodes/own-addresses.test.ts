@@ -1,5 +1,10 @@
 import t from 'tap'
-import { gossipPlace, type OwnAddresses, ownUrl, withPort } from '../../src/nodes/own-addresses.ts'
+import {
+  chooseGossipAddress,
+  type OwnAddresses,
+  ownUrl,
+  withPort,
+} from '../../src/nodes/own-addresses.ts'
 
 const known: OwnAddresses = {
   configured: undefined,
@@ -101,7 +106,10 @@ t.test('chooses the addresses for gossip', async (t) => {
     ['10.0.0.1', [], '10.0.0.1', '10.0.0.1'],
   ]
   for (const [configured, reached, bind, advertise] of cases) {
-    t.strictSame(gossipPlace({ configured, reached, interfaces }), { bind, advertise })
+    t.strictSame(chooseGossipAddress({ configured, reached, interfaces }), { bind, advertise })
   }
-  t.throws(() => gossipPlace({ configured: undefined, reached: [], interfaces }), /gossip\.host/)
+  t.throws(
+    () => chooseGossipAddress({ configured: undefined, reached: [], interfaces }),
+    /gossip\.host/,
+  )
 })

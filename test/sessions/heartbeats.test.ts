@@ -9,7 +9,7 @@ import { strictly } from '../fixtures/strictly.ts'
 
 t.test('the agent of a session measures it, and its silence says that it has ended', async (t) => {
   const agent = startAgent(t, ['sleep', '1000'])
-  const location = { kind: 'address', ...(await agent.place()) } as const
+  const location = { kind: 'address', ...(await agent.address()) } as const
   const open = session({ state: 'Active', cluster: 'hpc', jobId: 'hpc:1', location })
   const sessions: Session[] = [
     open,

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream'
 import { z } from 'zod'
 import {
   END_STATES,
-  type HistoryPlace,
+  type HistoryCursor,
   type HistoryQuery,
   WORK_KINDS,
 } from '../../database/history/history-entry.ts'
@@ -113,7 +113,7 @@ function shownTo(reader: Caller, history: Pick<HistoryStore, 'list'>): Pick<Hist
   }
 }
 
-function placeOf(cursor: string): HistoryPlace {
+function placeOf(cursor: string): HistoryCursor {
   const { time, id } = readCursor(cursor, SORT)
   return { endedAtMicros: time, run: id }
 }
@@ -124,7 +124,7 @@ async function* csvOf(
   query: Omit<HistoryQuery, 'limit' | 'after'>,
 ): AsyncGenerator<string> {
   yield HISTORY_CSV_HEAD
-  let after: HistoryPlace | undefined
+  let after: HistoryCursor | undefined
   do {
     const page = await history.list({ ...query, after, limit: CSV_PAGE })
     yield page.map(({ entry }) => historyCsv(historyJson(entry))).join('')

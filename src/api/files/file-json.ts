@@ -49,7 +49,7 @@ export const folderResponse = z
   })
 
 /** A new or renamed file or folder in the API. */
-export const placeResponse = z.object({ name, path }).meta({
+export const namedPathResponse = z.object({ name, path }).meta({
   id: 'FilePlace',
   description: 'The name and path of a file or folder.',
 })

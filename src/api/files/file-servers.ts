@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { AtelierError, systemCode } from '../../errors.ts'
 import { FILE_ERRORS } from '../../files/problems.ts'
 import type { Need } from '../../sessions/helper/next-helper-step.ts'
-import { ideConnector, type IdePlace } from '../../sessions/ide-connection.ts'
+import { ideConnector, type IdeAddress } from '../../sessions/ide-connection.ts'
 import { tryJson } from '../../system/fallbacks.ts'
 
 /** HTTP needs a host, which a unix socket does not have. */
@@ -46,16 +46,16 @@ interface Running {
 }
 
 /** Starts file servers. One that no node connects to ends after a minute. */
-export interface FileServerPlaces {
+export interface FileServerLocator {
   /** Returns where a file server of the user listens. Throws LAUNCHER_UNAVAILABLE. */
-  placeOf(user: string, need: Need): Promise<IdePlace>
+  locate(user: string, need: Need): Promise<IdeAddress>
   isStarting?(user: string): boolean
   /** Ends the starts that are in progress. */
   stop?(): Promise<void>
 }
 
 interface FileServersDeps {
-  readonly places: FileServerPlaces
+  readonly locator: FileServerLocator
   /** Throws if the name has passed to another account. A running server has the earlier uid, which may be another person's. */
   readonly requireSameAccount: (user: string) => Promise<void>
 }
@@ -110,7 +110,7 @@ export class FileServers {
 
   /** True if this node has a file server of the user, or is starting one. */
   isInUse(user: string): boolean {
-    return this.#servers.has(user) || this.#deps.places.isStarting?.(user) === true
+    return this.#servers.has(user) || this.#deps.locator.isStarting?.(user) === true
   }
 
   /** Leaves the user's file server at once, because the name has lost that account. */
@@ -127,7 +127,7 @@ export class FileServers {
 
   /** Leaves all file servers. Their users' uploads continue at another node. */
   async stop(): Promise<void> {
-    await this.#deps.places.stop?.()
+    await this.#deps.locator.stop?.()
     const servers = [...this.#servers.values()]
     this.#servers.clear()
     await Promise.all(servers.map(async (server) => (await server.catch(() => null))?.release()))
@@ -165,7 +165,7 @@ export class FileServers {
   async #serverOf(user: string, need: Need): Promise<Running> {
     const running = this.#servers.get(user)
     if (running !== undefined) return running
-    const place = await this.#deps.places.placeOf(user, need)
+    const place = await this.#deps.locator.locate(user, need)
     const known = this.#servers.get(user)
     if (known !== undefined) return known
     const forget = (): void => {
@@ -179,7 +179,7 @@ export class FileServers {
 }
 
 /** Opens the connection that keeps a file server running. `forget` is called when it closes. */
-async function hold(place: IdePlace, forget: () => void): Promise<Running> {
+async function hold(place: IdeAddress, forget: () => void): Promise<Running> {
   const agent = new Agent({ connect: ideConnector(place, CONNECT_MS, LOOK_MS) })
   const release = (): void => {
     forget()

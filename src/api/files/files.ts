@@ -12,7 +12,7 @@ import {
   filePath,
   folderResponse,
   movedResponse,
-  placeResponse,
+  namedPathResponse,
 } from './file-json.ts'
 import type { FileServers } from './file-servers.ts'
 
@@ -54,7 +54,7 @@ const createFolder = {
     name: fileName.describe('May name several folders, as in `a/b`. Missing ones are created too.'),
   }),
   errors: ENTRY_ERRORS,
-  responses: { 201: { description: 'The folder.', body: placeResponse } },
+  responses: { 201: { description: 'The folder.', body: namedPathResponse } },
 } as const
 
 const renameFile = {
@@ -64,7 +64,7 @@ const renameFile = {
   summary: 'Rename a file or folder',
   body: z.object({ path: filePath, name: fileName }),
   errors: ENTRY_ERRORS,
-  responses: { 200: { description: 'Its new name and path.', body: placeResponse } },
+  responses: { 200: { description: 'Its new name and path.', body: namedPathResponse } },
 } as const
 
 const relocation = {
@@ -166,10 +166,10 @@ export function fileRoutes(api: Api, deps: FileDeps & AuditedDeps): void {
   })
   api.add('files', createFolder, async ({ user, body: ask }) => {
     const request = { operation: 'create-folder', ask }
-    return { status: 201, body: await fileServers.request(user, placeResponse, request) }
+    return { status: 201, body: await fileServers.request(user, namedPathResponse, request) }
   })
   api.add('files', renameFile, async ({ user, body: ask, ctx }) => {
-    const body = await fileServers.request(user, placeResponse, { operation: 'rename', ask })
+    const body = await fileServers.request(user, namedPathResponse, { operation: 'rename', ask })
     const details = { paths: [ask.path], count: 1, to: body.path }
     recordRequest(deps, ctx, { action: 'file.moved', user, details })
     return { status: 200, body }

@@ -5,9 +5,9 @@ import { endJob } from '../../launcher/end-job.ts'
 import { isFinalStatus } from '../../launcher/service/job.ts'
 import type { Launcher } from '../../launcher/service/launcher.ts'
 import { FILE_SERVER_ENVIRONMENT } from '../../sessions/helper/helper-job.ts'
-import { connectToIde, type IdePlace } from '../../sessions/ide-connection.ts'
+import { connectToIde, type IdeAddress } from '../../sessions/ide-connection.ts'
 import type { OwnProgram } from '../../ides/ide.ts'
-import { type FileServerPlaces, filesUnavailable } from './file-servers.ts'
+import { type FileServerLocator, filesUnavailable } from './file-servers.ts'
 
 /** How long a file server may take to start, in ms. */
 const START_MS = 20_000
@@ -22,23 +22,23 @@ interface LocalFileServersDeps {
 }
 
 /** Starts file servers on this server, as jobs of the Launcher. */
-export class LocalFileServers implements FileServerPlaces {
+export class LocalFileServers implements FileServerLocator {
   readonly #deps: LocalFileServersDeps
-  readonly #starts = new Map<string, Promise<IdePlace>>()
+  readonly #starts = new Map<string, Promise<IdeAddress>>()
 
   constructor(deps: LocalFileServersDeps) {
     this.#deps = deps
   }
 
   /** Starts a file server, and returns its socket. Simultaneous calls share one server. */
-  placeOf(user: string): Promise<IdePlace> {
+  locate(user: string): Promise<IdeAddress> {
     const start =
       this.#starts.get(user) ?? this.#start(user).finally(() => this.#starts.delete(user))
     this.#starts.set(user, start)
     return start
   }
 
-  async #start(user: string): Promise<IdePlace> {
+  async #start(user: string): Promise<IdeAddress> {
     const { launcher, program, cluster } = this.#deps
     const job = await launcher.submit(
       {
@@ -62,7 +62,7 @@ export class LocalFileServers implements FileServerPlaces {
   }
 
   /** Waits until a file server listens. */
-  async #socketOf(job: string): Promise<IdePlace> {
+  async #socketOf(job: string): Promise<IdeAddress> {
     const { launcher } = this.#deps
     const deadline = performance.now() + START_MS
     let last: unknown

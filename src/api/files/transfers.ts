@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { type AuditedDeps, recordRequest } from '../admin/audited-requests.ts'
 import { optionalText } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
-import { queryPlace } from '../request-fields.ts'
+import { queryPosition } from '../request-fields.ts'
 import { ENTRY_ERRORS, fileName, filePath, uploadResponse } from './file-json.ts'
 import { separateBody } from './file-servers.ts'
 import type { FileDeps } from './files.ts'
@@ -100,8 +100,8 @@ const uploadFile = {
   params: { id },
   query: {
     ...place,
-    size: queryPlace().describe('The size of the whole file, in bytes.'),
-    offset: queryPlace().describe('Where this part starts.'),
+    size: queryPosition().describe('The size of the whole file, in bytes.'),
+    offset: queryPosition().describe('Where this part starts.'),
     replace: z
       .enum(['true', 'false', 'bin'])
       .default('false')

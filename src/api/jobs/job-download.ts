@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { OutputReader } from '../../jobs/output/output-reader.ts'
 import type { Api } from '../api.ts'
 import { OUTPUT_ERRORS, type JobOutputAccess, type NamedJob } from './job-access.ts'
-import { LAST_PLACE, queryFlag, queryPlace } from '../request-fields.ts'
+import { MAX_POSITION, queryFlag, queryPosition } from '../request-fields.ts'
 
 const readJobOutput = {
   id: 'readJobOutput',
@@ -12,8 +12,8 @@ const readJobOutput = {
   summary: 'Read the output of a job so far',
   params: { id: z.string() },
   query: {
-    from: queryPlace().describe('The first byte, counted from 0.'),
-    to: queryPlace(LAST_PLACE).describe(
+    from: queryPosition().describe('The first byte, counted from 0.'),
+    to: queryPosition(MAX_POSITION).describe(
       'The byte after the last one. Default: the end of the output.',
     ),
     download: queryFlag('`true` to download the output as a file.'),

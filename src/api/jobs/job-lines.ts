@@ -4,7 +4,7 @@ import { readLines, type OutputLines } from '../../jobs/output/read-lines.ts'
 import { searchLines, type FoundLines } from '../../jobs/output/search-lines.ts'
 import type { Api } from '../api.ts'
 import { OUTPUT_ERRORS, type JobOutputAccess } from './job-access.ts'
-import { queryFlag, queryInteger, queryPlace } from '../request-fields.ts'
+import { queryFlag, queryInteger, queryPosition } from '../request-fields.ts'
 
 /** Time limit of one search in ms. The client continues it with another request. */
 const SEARCH_MS = 1500
@@ -21,7 +21,7 @@ const readJobLines = {
     'Lines longer than 8 KiB are split. Administrators with the scope "admin" can read the jobs of other users.',
   params,
   query: {
-    from: queryPlace().describe('The first line, counted from 0.'),
+    from: queryPosition().describe('The first line, counted from 0.'),
     count: queryInteger(1, 1000, 200).describe('Maximum number of lines.'),
   },
   errors: OUTPUT_ERRORS,
@@ -63,7 +63,7 @@ const searchJobOutput = {
       .max(1000)
       .regex(/^[^\r\n]*$/, 'must not contain line breaks')
       .describe('The text to find; not a regular expression.'),
-    from: queryPlace().describe('The first line to search, counted from 0.'),
+    from: queryPosition().describe('The first line to search, counted from 0.'),
     limit: queryInteger(1, 1000, 100).describe('Maximum number of lines.'),
     case: queryFlag('`true` for a case-sensitive search.'),
   },

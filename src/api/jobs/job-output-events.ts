@@ -3,7 +3,7 @@ import { followOutput } from '../../jobs/output/follow-output.ts'
 import { OutputReader } from '../../jobs/output/output-reader.ts'
 import type { Api, StreamOf } from '../api.ts'
 import { OUTPUT_ERRORS, type JobOutputAccess } from './job-access.ts'
-import { queryPlace } from '../request-fields.ts'
+import { queryPosition } from '../request-fields.ts'
 
 const followJob = {
   id: 'followJob',
@@ -13,7 +13,7 @@ const followJob = {
   description:
     'The id of an event is the start of the next one. A client that reconnects with Last-Event-ID misses nothing and gets nothing twice.',
   params: { id: z.string() },
-  query: { from: queryPlace().describe('The first byte, counted from 0.') },
+  query: { from: queryPosition().describe('The first byte, counted from 0.') },
   headers: {
     'last-event-id': z
       .string()

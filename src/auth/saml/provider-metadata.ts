@@ -24,7 +24,7 @@ export interface ProviderMetadata {
 type MetadataKeys = Pick<Config['auth'], 'saml_metadata_url' | 'saml_metadata_file'>
 
 /** Returns the configured URL or file of the provider's metadata. */
-export function metadataPlace(auth: MetadataKeys): string {
+export function metadataSource(auth: MetadataKeys): string {
   return auth.saml_metadata_url ?? auth.saml_metadata_file ?? ''
 }
 

@@ -3,7 +3,7 @@ import { AtelierError } from '../../errors.ts'
 import { explainFailure } from '../openid/failures.ts'
 import { KnownMetadata } from '../openid/known-metadata.ts'
 import { ownOptions } from './own-side.ts'
-import { metadataPlace, type ProviderMetadata, readMetadata } from './provider-metadata.ts'
+import { metadataSource, type ProviderMetadata, readMetadata } from './provider-metadata.ts'
 import { UnknownSignature, verifyResponse } from './response.ts'
 import type { XmlElement } from './xml.ts'
 
@@ -99,6 +99,6 @@ export class SamlProvider {
 
   /** Returns the provider's metadata, at most `age` ms old. */
   async #metadata(age: number): Promise<ProviderMetadata> {
-    return this.#known.at(metadataPlace(this.#deps.live.config.auth), age)
+    return this.#known.at(metadataSource(this.#deps.live.config.auth), age)
   }
 }

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { Command } from 'commander'
 import {
-  type AtelierPlaces,
+  type AtelierPaths,
   INSTALLATION,
   installationOf,
   NODE_PROGRAM,
@@ -106,7 +106,7 @@ async function runChecks(
       metricsIntervalSeconds: 1,
     },
     image: options.image,
-    places: placesFor(context, args, options),
+    paths: placesFor(context, args, options),
     skip,
     only,
     onVerdict: (verdict) => {
@@ -132,7 +132,7 @@ function placesFor(
   { execPath, script }: CliContext,
   args: readonly string[],
   { nodePath, installationPath }: CheckOptions,
-): AtelierPlaces {
+): AtelierPaths {
   // These plugins take the paths from their own configuration.
   const isOurs = /(^| )plugin (slurm|kubernetes)( |$)/.test(args.join(' '))
   return {

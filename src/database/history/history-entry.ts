@@ -40,7 +40,7 @@ export interface HistoryEntry {
 }
 
 /** The end of a page of the history. */
-export interface HistoryPlace {
+export interface HistoryCursor {
   /** When that run ended, in µs since 1970. */
   readonly endedAtMicros: number
   readonly run: string
@@ -59,13 +59,13 @@ export interface HistoryQuery {
   readonly endedFrom?: Date | undefined
   /** Only runs that ended before this time. */
   readonly endedBefore?: Date | undefined
-  readonly after?: HistoryPlace | undefined
+  readonly after?: HistoryCursor | undefined
   readonly limit: number
 }
 
 export interface PlacedEntry {
   readonly entry: HistoryEntry
-  readonly place: HistoryPlace
+  readonly place: HistoryCursor
 }
 
 /** A user's resource use for one kind of work in a period. */

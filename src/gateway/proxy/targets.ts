@@ -5,7 +5,7 @@ import { buildConnector, Pool } from 'undici'
 import { nodeUnreachable, type Peer } from '../../nodes/peers/known-peers.ts'
 import { HOP_HEADER, refusalOf, type SealedHops } from '../../nodes/peers/sealed-hops.ts'
 import { returnAfterWrite } from '../../launcher/agent/large-pieces.ts'
-import { connectToIde, connectToSsh, idePlace } from '../../sessions/ide-connection.ts'
+import { connectToIde, connectToSsh, ideAddress } from '../../sessions/ide-connection.ts'
 import type { Location, Session } from '../../sessions/session.ts'
 import { notWebApp } from '../../sessions/web-apps/session-ports.ts'
 import { setSendBuffer } from '../../system/linux/raw-sockets.ts'
@@ -81,7 +81,7 @@ export class SessionTargets {
   /** Returns the target of a session's SSH front, which gets these headers. It only takes upgrades. */
   ofSsh(session: Session, location: Location, headers: SessionHeaders['ide']): Target {
     const { facts, withheld } = this.#deps
-    const at = idePlace(session, location, (each) => facts.agentKeyOf(each))
+    const at = ideAddress(session, location, (each) => facts.agentKeyOf(each))
     return {
       ...this.ofIde(session, location),
       ...rewriting({
@@ -141,7 +141,7 @@ export class SessionTargets {
     const ide = facts.ides.get(session.ide)
     const headers = Object.entries(ide.headers(facts.secretOf(session)))
     const prefix = `/s/${session.id}`
-    const at = idePlace(session, location, (each) => facts.agentKeyOf(each))
+    const at = ideAddress(session, location, (each) => facts.agentKeyOf(each))
     const connect = async () => {
       const socket = await connectToIde(at, CONNECT_TIMEOUT_MS, BUSY_AGENT_MS)
       if (at.kind === 'socket') setSendBuffer(socket, SEND_BUFFER_BYTES)

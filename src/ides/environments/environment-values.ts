@@ -9,14 +9,14 @@ const SYSTEM_FOLDERS = new Set(['/usr/local/bin', '/usr/bin', '/bin'])
 /** What the environment of a session or job depends on. */
 export type EnvironmentContext = Pick<
   IdeContext,
-  'versions' | 'jupyterBuild' | 'rPlaces' | 'repositories'
+  'versions' | 'jupyterBuild' | 'rPaths' | 'repositories'
 >
 
 /** Returns the values for chosen-programs.sh, python-environment.sh and project-r.sh. A value is empty if there is no such thing. */
 export function environmentValues({
   versions = {},
   jupyterBuild,
-  rPlaces,
+  rPaths,
 }: EnvironmentContext): ShellValues {
   const { r } = versions
   // An environment is entered, so it needs no commands of ours.
@@ -34,8 +34,8 @@ export function environmentValues({
     GIVEN_PYTHON_COMMAND: python ? shellQuote(python.program) : '',
     GIVEN_R: r?.program ?? '',
     GIVEN_R_ID: r?.id ?? '',
-    GIVEN_R_PLACES: placeWords(rPlaces?.paths ?? []),
-    GIVEN_R_MODULES: shellWords(rPlaces?.modules ?? []),
+    GIVEN_R_PLACES: pathWords(rPaths?.paths ?? []),
+    GIVEN_R_MODULES: shellWords(rPaths?.modules ?? []),
     GIVEN_R_VERSION: r?.version ?? '',
     GIVEN_R_ENVIRONMENT:
       r?.source === 'conda' || r?.source === 'pixi' ? join(r.program, '../..') : '',
@@ -67,7 +67,7 @@ function moduleOf(version: LanguageVersion | undefined): string {
 }
 
 /** Returns paths as words for the shell in which only `*` and a leading `~/` are special. */
-export function placeWords(paths: readonly string[]): string {
+export function pathWords(paths: readonly string[]): string {
   const glob = (path: string) => {
     const home = path.startsWith('~/')
     const words = (home ? path.slice(1) : path).split('*').map(shellQuote)

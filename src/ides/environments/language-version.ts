@@ -133,7 +133,7 @@ export interface ChosenVersions {
 }
 
 /** More places with versions of Python or R, in addition to the standard ones. */
-export interface LanguagePlaces {
+export interface LanguagePaths {
   /**
    * Programs, virtual environments, conda environments, or other folders that contain `bin`. A path begins with a
    * slash, or with `~/` for the home directory of the session's account. `*` matches any name.

@@ -10,7 +10,7 @@ import {
   type LanguageVersion,
   parseVersions,
 } from './language-version.ts'
-import { addKernelScript, type VersionPlaces, versionsScript } from './versions-script.ts'
+import { addKernelScript, type VersionPaths, versionsScript } from './versions-script.ts'
 
 /** Runs a script as an account and returns its output. Only that account can see the environment. */
 export type RunAs = (
@@ -50,7 +50,7 @@ export class Versions {
 
   /** `now` returns ms and never decreases. */
   constructor(deps: {
-    places: VersionPlaces
+    places: VersionPaths
     runAs: RunAs
     /** Like `runAs`, for lists on pages, which do not wait for a busy cluster. */
     glance?: RunAs
@@ -183,7 +183,7 @@ export class Versions {
 }
 
 /** Returns the additional places with versions of Python and R from the configuration. */
-export function versionPlaces(config: Config): VersionPlaces {
+export function versionPaths(config: Config): VersionPaths {
   return {
     jupyterBuild: familyPaths(dataPaths(config).ides, 'jupyter').link,
     rstudio: familyPaths(dataPaths(config).ides, 'rstudio').link,

@@ -10,7 +10,7 @@ const RUNNER = new URL('../scripts/run-notebook.py', import.meta.url)
 interface CommandResolverDeps {
   readonly homeOf: (user: string) => Promise<string>
   readonly versions: Pick<Versions, 'choose'>
-  readonly ides: Pick<Ides, 'jupyter' | 'jupyterBuild' | 'rPlaces' | 'repositories'>
+  readonly ides: Pick<Ides, 'jupyter' | 'jupyterBuild' | 'rPaths' | 'repositories'>
   readonly texts: Pick<JobTexts, 'get'>
   /** Returns the commands that are currently allowed. */
   readonly commands: () => AllowedCommands
@@ -39,7 +39,7 @@ export class CommandResolver {
       versions: await this.#deps.versions.choose(job.user, ide, job),
       commands: this.#deps.commands(),
       jupyterBuild: this.#deps.ides.jupyterBuild,
-      rPlaces: this.#deps.ides.rPlaces,
+      rPaths: this.#deps.ides.rPaths,
       repositories: this.#deps.ides.repositories,
       text: await this.#deps.texts.get(job.textDigest),
       ...(job.kind === 'notebook' && {

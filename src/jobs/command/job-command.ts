@@ -44,7 +44,7 @@ export interface JobContext {
   readonly commands: AllowedCommands
   /** Jupyter's build, which has the template of personal Python environments. */
   readonly jupyterBuild?: string
-  readonly rPlaces?: EnvironmentContext['rPlaces']
+  readonly rPaths?: EnvironmentContext['rPaths']
   readonly repositories?: EnvironmentContext['repositories']
   /** The text of the job's file as it was submitted. */
   readonly text?: Buffer | undefined
@@ -62,7 +62,7 @@ export interface JobContext {
  */
 export function jobCommand(
   job: CommandedJob,
-  { home, versions, commands, jupyterBuild, rPlaces, repositories, text, notebooks }: JobContext,
+  { home, versions, commands, jupyterBuild, rPaths, repositories, text, notebooks }: JobContext,
 ): JobCommand {
   const { id, kind, script, args, batch } = job
   const environment = { ...batch?.applied?.environment, ...job.environment, [JOB_ID_VARIABLE]: id }
@@ -73,7 +73,7 @@ export function jobCommand(
   if (script === null) throw new AtelierError('BAD_REQUEST', 'The job has no script to run.')
   const environments = {
     versions,
-    rPlaces,
+    rPaths,
     repositories,
     textBytes: text?.length,
     submittedAt: job.createdAt,

@@ -81,7 +81,7 @@ export class OutputReader {
       if (size === 0) return new LineCutter()
       this.#splitsRedraws = first
     }
-    const place = await this.#lines.lastPlace(holds)
+    const place = await this.#lines.findLastIndex(holds)
     const [record = FIRST_LINE] = place < 0 ? [] : await this.#lines.read(place, 1)
     return new LineCutter({ ...record, splitsRedraws: this.#splitsRedraws })
   }
@@ -99,7 +99,7 @@ export class OutputReader {
   /** Returns the streams of the bytes from `from` to `to`, in order and without gaps. */
   async segments(from: number, to: number): Promise<readonly Segment[]> {
     const segments: Segment[] = []
-    const place = await this.#streams.lastPlace(({ offset }) => offset <= from)
+    const place = await this.#streams.findLastIndex(({ offset }) => offset <= from)
     let open: StreamRecord = { offset: from, stream: 'mixed' }
     const close = (end: number) => {
       const begin = Math.max(from, open.offset)

@@ -68,17 +68,17 @@ async function findLines(
 
 class LineTypes {
   readonly #segments: readonly Segment[]
-  #place = 0
+  #index = 0
 
   constructor(segments: readonly Segment[]) {
     this.#segments = segments
   }
 
   next(from: number, to: number): OutputType {
-    while ((this.#segments[this.#place]?.to ?? Infinity) <= from) this.#place++
-    const first = this.#segments[this.#place]
+    while ((this.#segments[this.#index]?.to ?? Infinity) <= from) this.#index++
+    const first = this.#segments[this.#index]
     const type = outputType(first?.stream ?? 'mixed')
-    for (let place = this.#place + 1; ; place++) {
+    for (let place = this.#index + 1; ; place++) {
       const segment = this.#segments[place]
       if (segment === undefined || segment.from >= to) return type
       if (outputType(segment.stream) !== type) return 'mixed'

@@ -39,7 +39,7 @@ export class RecordFile<T> {
    * Finds the last record for which `holds` is true, by binary search; -1 if there is none. `holds`
    * must be true for all records before that one.
    */
-  async lastPlace(holds: (record: T) => boolean): Promise<number> {
+  async findLastIndex(holds: (record: T) => boolean): Promise<number> {
     let last = -1
     for (let none = await this.count(); none - last > 1;) {
       const middle = Math.floor((last + none) / 2)

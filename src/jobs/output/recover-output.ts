@@ -43,7 +43,7 @@ export interface StoredOutput {
 export async function recoverOutput(files: OutputHandles): Promise<StoredOutput> {
   const written = (await files.output.stat()).size
   const streams = new RecordFile({ file: files.streams, format: STREAM_RECORD })
-  const last = await streams.lastPlace(({ offset }) => offset < written)
+  const last = await streams.findLastIndex(({ offset }) => offset < written)
   const [record] = last < 0 ? [] : await streams.read(last, 1)
   // Bytes without a stream record are dropped here and received again.
   const size = record === undefined ? 0 : await wholeSize(files.output, record.offset, written)
@@ -84,7 +84,7 @@ async function recoverLines(files: OutputHandles, size: number) {
   const lines = new RecordFile({ file: files.lines, format: LINE_RECORD })
   if (size === 0) await writeAt(files.lines, 0, toBytes(LINE_RECORD, [FIRST_LINE]))
   const [first] = await lines.read(0, 1)
-  const last = await lines.lastPlace(({ offset }) => offset <= size)
+  const last = await lines.findLastIndex(({ offset }) => offset <= size)
   const [record] = last < 0 ? [] : await lines.read(last, 1)
   await files.lines.truncate((last + 1) * LINE_RECORD.size)
   const cutter = new LineCutter({ ...record, splitsRedraws: splitsRedraws(first) })

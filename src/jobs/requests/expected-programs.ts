@@ -74,9 +74,9 @@ export function readAccountEnvironment(
   request: JobRequest,
   versions: ChosenVersions,
 ): Promise<string> {
-  const { jupyterBuild = '', rPlaces } = ides
+  const { jupyterBuild = '', rPaths } = ides
   const script = withValues(SCRIPT, {
-    ...environmentValues({ jupyterBuild, rPlaces, versions }),
+    ...environmentValues({ jupyterBuild, rPaths, versions }),
     GIVEN_FOLDER: folderOf(request),
     GIVEN_KIND: request.kind,
     GIVEN_FILE: request.script ?? '',

@@ -16,7 +16,7 @@ import {
 } from './agent-protocol.ts'
 import { joinRecords } from './large-pieces.ts'
 
-export interface AgentPlace {
+export interface AgentAddress {
   readonly host: string
   readonly port: number
 }
@@ -26,7 +26,7 @@ class AgentError extends Error {
   override readonly name = 'AgentError'
   readonly code: keyof typeof REASONS
 
-  constructor({ host, port }: AgentPlace, code: keyof typeof REASONS, cause?: unknown) {
+  constructor({ host, port }: AgentAddress, code: keyof typeof REASONS, cause?: unknown) {
     super(`The session agent at ${host}, port ${port}: ${REASONS[code]}`, { cause })
     this.code = code
   }
@@ -63,7 +63,7 @@ const secureContext = createSecureContext(AGENT_TLS)
  * connection within `timeoutMs`, and the agent must complete it within `busyMs`.
  */
 export async function connectToAgent(
-  place: AgentPlace,
+  place: AgentAddress,
   key: Buffer,
   destination: AgentDestination,
   timeoutMs: number,
@@ -82,7 +82,7 @@ export async function findAgent(
   key: Buffer,
   timeoutMs: number,
   ports: readonly number[] = agentPorts(key),
-): Promise<AgentPlace | 'refused' | undefined> {
+): Promise<AgentAddress | 'refused' | undefined> {
   const found = new AbortController()
   const signal = AbortSignal.any([found.signal, AbortSignal.timeout(timeoutMs)])
   // One listener for each port.
@@ -99,7 +99,7 @@ export async function findAgent(
 
 /** Asks an agent about its session. Throws like `connectToAgent`, or a ZodError or SyntaxError for an invalid answer. */
 export async function queryAgent<Q extends Question>(
-  place: AgentPlace,
+  place: AgentAddress,
   key: Buffer,
   question: Q,
   timeoutMs = ANSWER_TIMEOUT_MS,
@@ -115,7 +115,7 @@ export async function queryAgent<Q extends Question>(
 }
 
 async function open(
-  place: AgentPlace,
+  place: AgentAddress,
   key: Buffer,
   destination: AgentDestination,
   signal: AbortSignal,
@@ -193,10 +193,10 @@ async function addressesOf(hosts: readonly string[], signal: AbortSignal): Promi
 }
 
 async function tryPlace(
-  place: AgentPlace,
+  place: AgentAddress,
   key: Buffer,
   signal: AbortSignal,
-): Promise<AgentPlace | 'refused' | undefined> {
+): Promise<AgentAddress | 'refused' | undefined> {
   try {
     const socket = await open(place, key, 'questions', signal)
     socket.destroy()
@@ -209,7 +209,7 @@ async function tryPlace(
 /** Returns the first place that is found, or undefined as soon as all tries have failed. */
 async function firstPlace(
   tries: readonly ReturnType<typeof tryPlace>[],
-): Promise<AgentPlace | undefined> {
+): Promise<AgentAddress | undefined> {
   const found = tries.map(async (each) => {
     const place = await each
     if (typeof place === 'object') return place

@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { AtelierPlaces } from '../service/job.ts'
+import type { AtelierPaths } from '../service/job.ts'
 import { type OutputForm, startWithOutputForm } from '../service/output-form.ts'
 import { API_VERSION, REQUEST, RESPONSE } from '../service/protocol.ts'
 import { Conversation } from './conversation.ts'
@@ -20,7 +20,7 @@ export interface BenchOptions {
   /** The container image for all jobs, if the plugin needs one. */
   readonly image?: string | undefined
   /** The paths of Node and Atelier in jobs. */
-  readonly places: AtelierPlaces
+  readonly paths: AtelierPaths
 }
 
 /** Starts plugins for checks. Their directories are in a temporary directory, which is removed at the end. */
@@ -30,7 +30,7 @@ export class Bench {
   readonly pluginName: string
   readonly metricsInterval: number
   readonly image: string | undefined
-  readonly places: AtelierPlaces
+  readonly paths: AtelierPaths
   /** A tag that distinguishes the jobs of this run from others in the same resource manager. */
   readonly mark = `atelier-check-${crypto.randomUUID().slice(0, 8)}`
   readonly #options: BenchOptions
@@ -47,7 +47,7 @@ export class Bench {
     this.pluginName = options.flags.pluginName
     this.metricsInterval = options.flags.metricsIntervalSeconds
     this.image = options.image
-    this.places = options.places
+    this.paths = options.paths
     this.#root = mkdtempSync(join(tmpdir(), 'atelier-check-'))
     // Jobs of other accounts must be able to enter it.
     chmodSync(this.#root, 0o711)
@@ -66,7 +66,7 @@ export class Bench {
   }
 
   /** Returns a new name for directories. */
-  newPlace(): string {
+  newDirectoryName(): string {
     return `own-${this.#directories++}`
   }
 

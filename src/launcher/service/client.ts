@@ -24,7 +24,7 @@ import type {
 import { clusterInfo, type ClusterInfo, jobPort, type LoadBalancerNode } from './job-schemas.ts'
 import type { FoundJobs } from './launcher-jobs.ts'
 import type { LauncherMetrics, LauncherStatus } from './launcher-status.ts'
-import { type LauncherRequestOptions, LauncherHttp, type LauncherPlace } from './launcher-http.ts'
+import { type LauncherRequestOptions, LauncherHttp, type LauncherAddress } from './launcher-http.ts'
 import type {
   Launcher,
   LauncherClusters,
@@ -43,7 +43,7 @@ type LauncherClientOptions = {
   readonly user?: User
   /** Throws if no job may start as this account. */
   readonly beforeSubmit?: (user: string) => Promise<void>
-} & (LauncherPlace | { readonly http: LauncherHttp })
+} & (LauncherAddress | { readonly http: LauncherHttp })
 
 /** In ms. Attempts may wait for others, and PAM may wait for a server. */
 const SIGN_IN_LIMIT = 30_000

@@ -1,7 +1,7 @@
 import type { ClusterLog } from './cluster-log.ts'
 import { JobFeed, type JobListener } from './job-feed.ts'
 import {
-  type AtelierPlaces,
+  type AtelierPaths,
   HELPER_TAG,
   isFinalStatus,
   matchesJobFilter,
@@ -10,7 +10,7 @@ import {
   type JobSpec,
   type ResourceLimit,
   type User,
-  withPlaces,
+  withAtelierPaths,
 } from './job.ts'
 import { PLUGIN_ERROR, PluginError } from './plugin-error.ts'
 import type { PluginProcess } from './plugin-process.ts'
@@ -37,7 +37,7 @@ interface ClusterJobsDeps {
   readonly instanceId?: string | undefined
   /** Throws a PluginError with the reason if this user may not have jobs. */
   readonly checkUser?: ((user: string) => Promise<unknown>) | undefined
-  readonly places?: AtelierPlaces | undefined
+  readonly places?: AtelierPaths | undefined
   readonly log: ClusterLog
 }
 
@@ -80,7 +80,7 @@ export class ClusterJobs {
   async submit(spec: JobSpec, key: string): Promise<Job> {
     const { name, instanceId, checkUser, places } = this.#deps
     await checkUser?.(spec.user)
-    const placed = places === undefined ? spec : withPlaces(spec, places)
+    const placed = places === undefined ? spec : withAtelierPaths(spec, places)
     const job = await this.#submissions.submit({ ...placed, cluster: name, instanceId }, key)
     return this.qualified(this.#guarded(job))
   }

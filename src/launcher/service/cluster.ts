@@ -5,7 +5,7 @@ import { ClusterJobs } from './cluster-jobs.ts'
 import { clusterLog, type ClusterLog } from './cluster-log.ts'
 import { ClusterVerbs } from './cluster-verbs.ts'
 import type { LoadBalancerNode } from './job-schemas.ts'
-import type { AtelierPlaces } from './job.ts'
+import type { AtelierPaths } from './job.ts'
 import type { PluginState } from './launcher-status.ts'
 import { PluginProcess, type PluginProcessOptions } from './plugin-process.ts'
 import { nodesRequest, reloadRequest } from './plugin-requests.ts'
@@ -18,7 +18,7 @@ export interface ClusterOptions extends Omit<PluginProcessOptions, 'log'> {
   /** Throws a PluginError with the reason if this user may not have jobs. Without this function, the plugin decides. */
   readonly checkUser?: ((user: string) => Promise<unknown>) | undefined
   /** The paths that the Launcher inserts into jobs that run a program of Atelier. Without them, the plugin does that. */
-  readonly places?: AtelierPlaces | undefined
+  readonly places?: AtelierPaths | undefined
   /** The directory with a folder for each job, if this is a local cluster that may have been the default one. */
   readonly jobsDirectory?: string
 }

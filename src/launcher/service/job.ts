@@ -68,7 +68,7 @@ export const INSTALLATION = '{atelier}'
 export const IDE_TAG = 'ide:'
 
 /** The paths of the program Node and of Atelier's directory on the hosts of a Launcher cluster. */
-export interface AtelierPlaces {
+export interface AtelierPaths {
   readonly node: string
   readonly installation: string
 }
@@ -79,7 +79,7 @@ export function installationOf(script: string): string {
 }
 
 /** Replaces `NODE_PROGRAM` and `INSTALLATION` in a job with the tag `AGENT_TAG`, for plugins that do not know them. */
-export function withPlaces(spec: JobSpec, { node, installation }: AtelierPlaces): JobSpec {
+export function withAtelierPaths(spec: JobSpec, { node, installation }: AtelierPaths): JobSpec {
   if (!spec.tags.includes(AGENT_TAG)) return spec
   const placed = (word: string) => {
     if (word === NODE_PROGRAM) return node

@@ -23,7 +23,7 @@ export interface LauncherRequestOptions {
  * responses in ms: `readLimit` for reading job data (default 5 000), `requestLimit` for all other requests (default 15
  * 000).
  */
-export interface LauncherPlace {
+export interface LauncherAddress {
   readonly socket: string
   readonly keyFile: string
   readonly readLimit?: number
@@ -41,7 +41,7 @@ export class LauncherHttp {
   readonly #key: ClientKey
   readonly readLimit: number
   readonly #requestLimit: number
-  #outages: LauncherPlace['outages']
+  #outages: LauncherAddress['outages']
 
   constructor({
     socket,
@@ -49,7 +49,7 @@ export class LauncherHttp {
     readLimit = 5_000,
     requestLimit = 15_000,
     outages,
-  }: LauncherPlace) {
+  }: LauncherAddress) {
     this.#outages = outages
     this.#key = new ClientKey(keyFile)
     this.readLimit = readLimit

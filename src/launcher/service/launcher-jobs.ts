@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { placeOf } from './plugin-requests.ts'
+import { splitJobId } from './plugin-requests.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Log } from '../../log.ts'
 import {
@@ -169,7 +169,7 @@ export class LauncherJobs {
     readonly verbs: ClusterVerbs
     readonly id: string
   } {
-    const place = placeOf(id, this.#formerDefaultOf(id) ?? this.#standard)
+    const place = splitJobId(id, this.#formerDefaultOf(id) ?? this.#standard)
     const { jobs, verbs } = this.#cluster(place.cluster)
     return { jobs, verbs, id: place.id }
   }

@@ -257,7 +257,7 @@ export function qualifiedId({ cluster, id }: JobPlace, standard: string): string
 }
 
 /** Splits a job's id into cluster and id, without checking whether the job exists. */
-export function placeOf(qualified: string, standard: string): JobPlace {
+export function splitJobId(qualified: string, standard: string): JobPlace {
   const end = qualified.indexOf(CLUSTER_SEPARATOR)
   if (end < 0) return { cluster: standard, id: qualified }
   return { cluster: qualified.slice(0, end), id: qualified.slice(end + 1) }

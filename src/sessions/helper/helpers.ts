@@ -6,7 +6,7 @@ import type { Launcher, LauncherClusters } from '../../launcher/service/launcher
 import type { Log } from '../../log.ts'
 import { runningTime } from '../../system/running-time.ts'
 import { SessionAgents } from '../external/session-agents.ts'
-import { connectToIde, type IdePlace } from '../ide-connection.ts'
+import { connectToIde, type IdeAddress } from '../ide-connection.ts'
 import { HelperUnavailable } from './helper-error.ts'
 import { type HelperJob, helperSpec, newestHelper, nextNumber } from './helper-job.ts'
 import {
@@ -68,7 +68,7 @@ export class Helpers {
   readonly #deps: HelpersDeps
   readonly #agents: SessionAgents
   readonly #stopping = new AbortController()
-  readonly #starts = new Map<string, { start: Start; place: Promise<IdePlace> }>()
+  readonly #starts = new Map<string, { start: Start; place: Promise<IdeAddress> }>()
   readonly #failures = new Map<string, { end: 'drop' | 'fail'; at: number; status: string }>()
 
   constructor(deps: HelpersDeps) {
@@ -77,7 +77,7 @@ export class Helpers {
   }
 
   /** Returns where the user's helper listens. Throws HelperUnavailable, also while the start continues. */
-  async placeOf(user: string, need: Need): Promise<IdePlace> {
+  async locate(user: string, need: Need): Promise<IdeAddress> {
     const { start, place } = this.#starts.get(user) ?? this.#begin(user)
     const asked = runningTime()
     for (;;) {
@@ -101,7 +101,7 @@ export class Helpers {
     await Promise.allSettled([...this.#starts.values()].map(({ place }) => place))
   }
 
-  #begin(user: string): { start: Start; place: Promise<IdePlace> } {
+  #begin(user: string): { start: Start; place: Promise<IdeAddress> } {
     const seen = { phase: 'starting', since: runningTime(), status: '' } as const
     const start = { user, workAt: -Infinity, seen }
     const begun = { start, place: this.#run(start).finally(() => this.#starts.delete(user)) }
@@ -109,7 +109,7 @@ export class Helpers {
     return begun
   }
 
-  async #run(start: Start): Promise<IdePlace> {
+  async #run(start: Start): Promise<IdeAddress> {
     const { cluster, tag, launcher, uidOf } = this.#deps
     const { user } = start
     const uid = await uidOf(user)
@@ -199,7 +199,10 @@ export class Helpers {
   }
 
   /** Returns where a running helper listens; undefined if its file server does not answer yet. */
-  async #connect({ id }: Owner, { job, number: epoch }: HelperJob): Promise<IdePlace | undefined> {
+  async #connect(
+    { id }: Owner,
+    { job, number: epoch }: HelperJob,
+  ): Promise<IdeAddress | undefined> {
     const { launcher, keyOf, agentPorts } = this.#deps
     try {
       const network = await launcher.network(job.id)

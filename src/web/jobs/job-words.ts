@@ -46,7 +46,9 @@ export function whatOf({ script, command }: Pick<JobView, 'script' | 'command'>)
 }
 
 /** Returns the Launcher cluster of a job, if it is not the default one, with its host or else its node. */
-export function placeOf(job: Pick<JobView, 'cluster' | 'clusterJobId' | 'host' | 'node'>): string {
+export function describeLocation(
+  job: Pick<JobView, 'cluster' | 'clusterJobId' | 'host' | 'node'>,
+): string {
   return [clusterWords(job), job.host ?? job.node].filter((part) => part !== null).join(' · ')
 }
 

@@ -1,7 +1,7 @@
 import type { Language, VersionView } from '../../ides/environments/language-version.ts'
 
 /** Where a session or job runs. */
-export interface VersionPlace {
+export interface VersionScope {
   /** Empty for the home directory. */
   readonly folder: string
   /** True for a container image, or for another Launcher cluster than the one whose versions are listed. */
@@ -13,7 +13,7 @@ export interface VersionPlace {
 export function automaticLabel(
   language: Language,
   versions: readonly VersionView[],
-  { folder, isElsewhere, isRstudio }: VersionPlace,
+  { folder, isElsewhere, isRstudio }: VersionScope,
 ): string {
   const title = language === 'r' ? 'R' : 'Python'
   if (isElsewhere) return `The ${title} of the cluster or image`

@@ -9,7 +9,7 @@ import {
 import { useRescan, useVersions } from '../api/queries.ts'
 import { useSettings } from '../settings/use-settings.ts'
 import { Hint } from '../shell/texts.ts'
-import { automaticLabel, hasProjectR, type VersionPlace } from './automatic-version.ts'
+import { automaticLabel, hasProjectR, type VersionScope } from './automatic-version.ts'
 import styles from './ide-option.module.css'
 import { KernelOffers } from './kernel-offers.tsx'
 import { environmentOf, type VersionOffer } from './offered-versions.ts'
@@ -44,7 +44,7 @@ export interface VersionsChoice {
  */
 export function useVersionChoice(
   offered: (language: Language, versions: readonly VersionView[]) => VersionOffer,
-  place: VersionPlace & { readonly isSession?: boolean },
+  place: VersionScope & { readonly isSession?: boolean },
   first: Readonly<Record<Language, string | null>> | null = null,
 ): VersionsChoice {
   const { data: versions, error } = useVersions()

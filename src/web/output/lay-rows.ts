@@ -1,4 +1,4 @@
-import type { Place } from './scroll-range.ts'
+import type { ScrollPosition } from './scroll-range.ts'
 
 /** The result of a layout: the top line, how many px of it are above the edge, and whether the end is visible. */
 export interface LaidRows {
@@ -17,7 +17,7 @@ export function rowHeight(rows: HTMLElement | null, index: number, rowPx: number
 /** Moves the rendered rows, the lines from `first` to before `end`, so that `place` is visible. */
 export function layRows(
   rows: HTMLElement,
-  place: Place,
+  place: ScrollPosition,
   {
     first,
     end,

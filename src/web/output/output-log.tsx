@@ -30,7 +30,7 @@ export function OutputLog({
   onFind: () => void
 }): ReactNode {
   const { scroller, rows, first, end, height, viewPx } = scroll
-  const follows = scroll.place.at === 'end'
+  const follows = scroll.position.at === 'end'
   useEffect(() => {
     if (follows) windows.want(lines - (end - first), lines)
     else windows.want(first, end)
@@ -61,7 +61,7 @@ export function OutputLog({
       tabIndex={0}
       onScroll={scroll.onScroll}
       onKeyDown={onKeyDown}
-      onWheel={({ deltaY }) => deltaY < 0 && scroll.place.at === 'end' && scroll.stay()}
+      onWheel={({ deltaY }) => deltaY < 0 && scroll.position.at === 'end' && scroll.stay()}
     >
       <VisuallyHidden id="output-keys">
         Arrow and page keys scroll, Home and End go to the start and end, Control F searches.

@@ -7,7 +7,7 @@ import { OutputLog } from './output-log.tsx'
 import { OutputTools } from './output-tools.tsx'
 import { toEndWords } from './output-words.ts'
 import styles from './output.module.css'
-import { START, type Place } from './scroll-range.ts'
+import { START, type ScrollPosition } from './scroll-range.ts'
 import { SearchBar } from './search-bar.tsx'
 import { currentLine } from './search-state.ts'
 import type { JobOutput } from './use-job-output.ts'
@@ -36,7 +36,7 @@ export function OutputPanel({
     wrap,
     initial: startAtEnd ? { at: 'end' } : START,
   })
-  const { place, go, topLine } = scroll
+  const { position, go, topLine } = scroll
   const search = useSearch(jobId, size.lines)
   const field = useRef<HTMLInputElement>(null)
   const find = (): void => field.current?.select()
@@ -48,7 +48,7 @@ export function OutputPanel({
     if (current !== null) toLine(current)
   }, [current, toLine])
 
-  const fresh = useFresh(size.lines, place)
+  const fresh = useFresh(size.lines, position)
   const marks = search.search
   const problem = problemOf(output)
   return (
@@ -65,7 +65,7 @@ export function OutputPanel({
           size={size}
           wrap={wrap}
           onWrap={setWrap}
-          following={place.at === 'end'}
+          following={position.at === 'end'}
           onFollow={(follow) => (follow ? go({ at: 'end' }) : scroll.stay())}
           onLine={(line) => {
             toLine(line)
@@ -94,7 +94,7 @@ export function OutputPanel({
           current={current}
           onFind={find}
         />
-        {place.at !== 'end' && (
+        {position.at !== 'end' && (
           <Button
             className={styles['toEnd']}
             size="compact-md"
@@ -112,12 +112,12 @@ export function OutputPanel({
 }
 
 // Shows some lines before it for context.
-function nearTop(line: number): Place {
+function nearTop(line: number): ScrollPosition {
   return { at: 'line', line: Math.max(0, line - 5), px: 0 }
 }
 
 // Counts the new lines since the user scrolled away from the end.
-function useFresh(lines: number, place: Place): number {
+function useFresh(lines: number, place: ScrollPosition): number {
   const [seen, setSeen] = useState(lines)
   if (place.at === 'end' && seen !== lines) setSeen(lines)
   return lines - seen

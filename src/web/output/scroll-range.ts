@@ -2,7 +2,7 @@
 export const MAX_SCROLL_PX = 8_000_000
 
 /** The scroll position: at the end, following new output, or with a line at the top and `px` of it above the edge. */
-export type Place =
+export type ScrollPosition =
   | { readonly at: 'end' }
   | { readonly at: 'line'; readonly line: number; readonly px: number }
 
@@ -17,7 +17,7 @@ export interface Geometry {
   readonly wrap: boolean
 }
 
-export const START: Place = { at: 'line', line: 0, px: 0 }
+export const START: ScrollPosition = { at: 'line', line: 0, px: 0 }
 
 export function scrollHeightOf({ lines, meanPx }: Geometry): number {
   return Math.min(lines * meanPx, MAX_SCROLL_PX)
@@ -28,13 +28,13 @@ export function isExact({ lines, meanPx, wrap }: Geometry): boolean {
   return !wrap && lines * meanPx <= MAX_SCROLL_PX
 }
 
-export function scrollTopOf(place: Place, geometry: Geometry): number {
+export function scrollTopOf(place: ScrollPosition, geometry: Geometry): number {
   const most = mostScrollTop(geometry)
   if (place.at === 'end') return most
   return clamp((place.line * geometry.meanPx + place.px) * scaleOf(geometry), 0, most)
 }
 
-export function placeAt(scrollTop: number, geometry: Geometry): Place {
+export function positionAt(scrollTop: number, geometry: Geometry): ScrollPosition {
   const most = mostScrollTop(geometry)
   if (scrollTop >= most - 1) return { at: 'end' }
   const line = Math.max(0, scrollTop) / scaleOf(geometry) / geometry.meanPx
@@ -46,15 +46,15 @@ export function placeAt(scrollTop: number, geometry: Geometry): Place {
  * Returns the place after the scroll bar has moved to `scrollTop` by `delta`. Up to two views, the output moves by exactly
  * `delta`, so that reading is smooth; beyond that, the position of the scroll bar decides. `shown` was at the top before.
  */
-export function placeAfterScroll(
-  shown: Extract<Place, { at: 'line' }>,
+export function positionAfterScroll(
+  shown: Extract<ScrollPosition, { at: 'line' }>,
   move: { readonly scrollTop: number; readonly delta: number },
   geometry: Geometry,
   heightOf: (line: number) => number,
-): Place {
+): ScrollPosition {
   const { scrollTop, delta } = move
   const near = 2 * geometry.viewPx
-  if (isExact(geometry) || Math.abs(delta) > near) return placeAt(scrollTop, geometry)
+  if (isExact(geometry) || Math.abs(delta) > near) return positionAt(scrollTop, geometry)
   const moved = movedBy(shown, delta, geometry.lines, heightOf)
   const { meanPx, lines } = geometry
   if (scrollTop <= 0 && moved.line * meanPx < near) return START
@@ -64,11 +64,11 @@ export function placeAfterScroll(
 
 /** Moves a place by `delta` px, but not before the first line or after the last one. */
 export function movedBy(
-  from: Extract<Place, { at: 'line' }>,
+  from: Extract<ScrollPosition, { at: 'line' }>,
   delta: number,
   lines: number,
   heightOf: (line: number) => number,
-): Extract<Place, { at: 'line' }> {
+): Extract<ScrollPosition, { at: 'line' }> {
   let { line } = from
   let px = from.px + delta
   while (px < 0 && line > 0) {
@@ -84,7 +84,7 @@ export function movedBy(
 
 /** Returns the lines to render for a place: the visible ones, one more view above, and some below. */
 export function rowsAt(
-  place: Place,
+  place: ScrollPosition,
   { lines, rowPx, viewPx }: Geometry,
 ): { readonly first: number; readonly end: number } {
   const view = Math.ceil(viewPx / rowPx) + 1

@@ -1,12 +1,12 @@
 import { useCallback, useLayoutEffect, useRef, useState, type RefObject } from 'react'
 import { layRows, rowHeight, type LaidRows } from './lay-rows.ts'
 import {
-  placeAfterScroll,
+  positionAfterScroll,
   rowsAt,
   scrollHeightOf,
   scrollTopOf,
   type Geometry,
-  type Place,
+  type ScrollPosition,
 } from './scroll-range.ts'
 
 const IDLE_MS = 200
@@ -16,13 +16,13 @@ const ROW_PX = 20
 export interface LogScroll {
   readonly scroller: RefObject<HTMLDivElement | null>
   readonly rows: RefObject<HTMLDivElement | null>
-  readonly place: Place
+  readonly position: ScrollPosition
   readonly first: number
   readonly end: number
   readonly height: number
   readonly viewPx: number
   readonly topLine: () => number
-  readonly go: (place: Place) => void
+  readonly go: (place: ScrollPosition) => void
   /** Stops following the end of the output. */
   readonly stay: () => void
   readonly onScroll: () => void
@@ -39,7 +39,7 @@ export function useLogScroll({
   /** The end of the loaded lines, so that a user who follows the output never sees gaps. */
   readEnd: number
   wrap: boolean
-  initial: Place
+  initial: ScrollPosition
 }): LogScroll {
   const scroller = useRef<HTMLDivElement>(null)
   const rows = useRef<HTMLDivElement>(null)
@@ -121,13 +121,13 @@ export function useLogScroll({
     const from = { at: 'line', line: laid.current.line, px: laid.current.px } as const
     const move = { scrollTop: element.scrollTop, delta }
     setPlace(
-      placeAfterScroll(from, move, known.geometry, (line) =>
+      positionAfterScroll(from, move, known.geometry, (line) =>
         rowHeight(rows.current, line - known.first, known.geometry.rowPx),
       ),
     )
   }, [align])
 
-  const go = useCallback((to: Place): void => {
+  const go = useCallback((to: ScrollPosition): void => {
     moving.current = false
     sent.current = to.at === 'line' && to.line > 0
     clearTimeout(idle.current)
@@ -138,9 +138,21 @@ export function useLogScroll({
   }, [])
   const topLine = useCallback((): number => laid.current.line, [])
   const { viewPx } = sizes
-  return { scroller, rows, place, first, end, height, viewPx, topLine, go, stay, onScroll }
+  return {
+    scroller,
+    rows,
+    position: place,
+    first,
+    end,
+    height,
+    viewPx,
+    topLine,
+    go,
+    stay,
+    onScroll,
+  }
 }
 
-function shownPlace(place: Place, { line, px }: LaidRows): Place {
+function shownPlace(place: ScrollPosition, { line, px }: LaidRows): ScrollPosition {
   return place.at === 'end' ? place : { at: 'line', line, px }
 }

@@ -70,7 +70,7 @@ function homeAccess(
   if (!usesHelpers) {
     const places = new LocalFileServers({ launcher, program, cluster })
     return {
-      fileServers: new FileServers({ places, requireSameAccount }),
+      fileServers: new FileServers({ locator: places, requireSameAccount }),
       runner: (kind) => runAsBy({ launcher, homeOf, cluster }, kind),
       usesHelpers,
       tasks: [],
@@ -94,7 +94,7 @@ function homeAccess(
     },
     log,
   })
-  const fileServers = new FileServers({ places, requireSameAccount })
+  const fileServers = new FileServers({ locator: places, requireSameAccount })
   return {
     fileServers,
     runner: (kind) => runInHelper(fileServers, kind),

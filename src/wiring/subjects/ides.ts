@@ -2,7 +2,7 @@ import type { Api } from '../../api/api.ts'
 import { appRoutes } from '../../api/sessions/apps.ts'
 import { ideRoutes } from '../../api/sessions/ides.ts'
 import { versionRoutes } from '../../api/sessions/versions.ts'
-import { versionPlaces, Versions } from '../../ides/environments/versions.ts'
+import { versionPaths, Versions } from '../../ides/environments/versions.ts'
 import { configuredIdes } from '../../ides/ides.ts'
 import { SSH_ONLY_APP } from '../../ides/ssh/ssh-only.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
@@ -31,7 +31,7 @@ export function wireIdes(
   const ides = configuredIdes(config, log)
   const apps = () => new Map(Object.entries({ ...SSH_ONLY_APP, ...live.config.apps }))
   const versions = new Versions({
-    places: versionPlaces(config),
+    places: versionPaths(config),
     runAs: runner({ name: 'versions' }),
     glance: runner({ name: 'versions', need: 'glance' }),
     install: runner({ name: 'ipykernel', limit: INSTALL_MS, partial: true }),

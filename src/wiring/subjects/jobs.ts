@@ -45,7 +45,7 @@ import { isFinalJob, type WorkbenchJob } from '../../jobs/workbench-job.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import { RowCopies } from '../../launcher/row-copies.ts'
 import type { LauncherClient } from '../../launcher/service/client.ts'
-import { placeOf } from '../../launcher/service/plugin-requests.ts'
+import { splitJobId } from '../../launcher/service/plugin-requests.ts'
 import type { KnownPeers } from '../../nodes/peers/known-peers.ts'
 import type { ReconcileSessions } from '../../sessions/reconcile-sessions.ts'
 import type { Usage } from '../../sessions/usage.ts'
@@ -113,7 +113,7 @@ function jobServices({ live, node, database, clusterKey, log }: OpenedNode, deps
     limit: outputLimit,
     // The usage of all jobs in the default cluster is known already.
     measured: (each) => {
-      if (externalClusters.has(placeOf(each.id, '').cluster)) usage.take(each)
+      if (externalClusters.has(splitJobId(each.id, '').cluster)) usage.take(each)
     },
     log,
   })

@@ -75,7 +75,7 @@ export async function testFiles(t: Test): Promise<TestFiles> {
     control: async () => undefined,
   }
   const servers = new FileServers({
-    places: new LocalFileServers({ launcher, program: { node: 'node', script: '/x/main.js' } }),
+    locator: new LocalFileServers({ launcher, program: { node: 'node', script: '/x/main.js' } }),
     requireSameAccount: async () => {},
   })
   t.teardown(async () => {

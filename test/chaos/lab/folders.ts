@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { type Folder, hasEnded, pathOf, placesOf, type Program, type Turn } from './lab.ts'
+import { type Folder, hasEnded, pathOf, writableFolders, type Program, type Turn } from './lab.ts'
 import type { Person } from './person.ts'
 
 /** People return to the folders that they have used last. */
@@ -35,7 +35,7 @@ export function moveFolder(
 ): Promise<void> {
   const { lab, person, random } = turn
   return withFolder(turn, async (folder) => {
-    const others = placesOf(lab, person).filter((each) => each !== folder.place)
+    const others = writableFolders(lab, person).filter((each) => each !== folder.place)
     if (others.length === 0) return
     const place = random.pick(others)
     const wasWrittenTo = isWrittenTo(turn, folder)
@@ -108,12 +108,12 @@ export function isWrittenTo({ lab }: Turn, folder: Folder): boolean {
 
 function foldersOf({ lab, person }: Turn): readonly Folder[] {
   return [...lab.folders].filter(
-    ({ place, removed }) => !removed && placesOf(lab, person).includes(place),
+    ({ place, removed }) => !removed && writableFolders(lab, person).includes(place),
   )
 }
 
 async function createFolder({ lab, person, random }: Turn): Promise<Folder> {
-  const folder = { name: lab.newName('folder-'), place: random.pick(placesOf(lab, person)) }
+  const folder = { name: lab.newName('folder-'), place: random.pick(writableFolders(lab, person)) }
   await person.shell(`mkdir ${pathOf(folder)}`)
   return folder
 }

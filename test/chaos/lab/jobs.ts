@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import type { JobJson } from '../../../src/api/jobs/job-json.ts'
-import { clusterOf, type Lab, placesOf, type Turn } from './lab.ts'
+import { clusterOf, type Lab, writableFolders, type Turn } from './lab.ts'
 import { digestOf, newMark } from './marks.ts'
 import type { Person } from './person.ts'
 import { SCRIPTS } from './scripts.ts'
@@ -48,7 +48,7 @@ export async function orderJob(turn: Turn, cron?: string): Promise<void> {
 /** Two accounts must not render one report, and of the other kinds only notebooks need no write access after an edit. */
 function placesToRun({ lab, person }: Turn, file: string): readonly string[] {
   if (file === 'job.Rmd') return [person.home]
-  if (file !== 'job.ipynb') return placesOf(lab, person)
+  if (file !== 'job.ipynb') return writableFolders(lab, person)
   return [
     person.home,
     ...lab.teams.filter(({ roles }) => roles.has(person)).map(({ path }) => path),

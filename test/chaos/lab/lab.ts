@@ -73,7 +73,7 @@ export interface Action {
 }
 
 /** Returns the home and the team folders in which a person may write. */
-export function placesOf({ teams }: Lab, person: Person): readonly string[] {
+export function writableFolders({ teams }: Lab, person: Person): readonly string[] {
   const own = teams.filter(({ roles }) => (roles.get(person) ?? 'reader') !== 'reader')
   return [person.home, ...own.map(({ path }) => path)]
 }

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
 import { WebSocket } from 'ws'
-import { ownTrackingPlace } from '../../../src/launcher/plugins/local/cgroup-places.ts'
+import { ownTrackingCgroup } from '../../../src/launcher/plugins/local/cgroup-places.ts'
 import type { ApiUser, SessionResponse } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { TestCli } from '../../fixtures/cli.ts'
@@ -159,7 +159,7 @@ t.test('web apps of sessions', async (t) => {
     async (t) => {
       const stray = await startApp(one, 'stray', 0, 'env -i setsid app &')
       // Without a cgroup, nothing shows which session the process belongs to.
-      const isTracked = userInfo().uid === 0 && ownTrackingPlace() !== undefined
+      const isTracked = userInfo().uid === 0 && ownTrackingCgroup() !== undefined
       t.equal((await user.fetch(at(one, stray.port))).status, isTracked ? 200 : 404)
       await runInSession(user, one, `kill ${stray.pid}`)
     },

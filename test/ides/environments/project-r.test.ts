@@ -64,7 +64,7 @@ function shell(args: readonly string[], cwd = home, more = {}): string {
 const requestIn = (folder: string) => jobRequest({ script: put(`${folder}/a.R`) })
 
 function job(folder: string, more = {}, variables = {}): string {
-  const context = { home, versions: {}, commands: {}, rPlaces }
+  const context = { home, versions: {}, commands: {}, rPaths: rPlaces }
   const { args, workingDirectory } = jobCommand({ id: 'a', ...requestIn(folder), ...more }, context)
   return shell(args, workingDirectory, variables).trim()
 }
@@ -77,7 +77,7 @@ function session(folder: string, versions: ChosenVersions = {}): string {
     secret: 's',
     folder: dirname(put(`${folder}/made`)),
     versions,
-    rPlaces,
+    rPaths: rPlaces,
   }
   return (
     shell(['-c', vscodeScript(['Rscript'], context)], home, { ATELIER_SOCKET: 's' })
@@ -93,7 +93,7 @@ const versions = new Versions({
   runAs,
   log: silent,
 })
-const deps = { runAs, versions, ides: { rPlaces } }
+const deps = { runAs, versions, ides: { rPaths: rPlaces } }
 
 t.test('the nearest renv.lock chooses the minor version for sessions and jobs', async (t) => {
   lock('study', '8.1.0')

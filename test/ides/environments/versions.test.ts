@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { fc } from '../../fixtures/properties.ts'
 import t, { type Test } from 'tap'
 import {
-  type LanguagePlaces,
+  type LanguagePaths,
   type ChosenVersions,
   type LanguageVersion,
   parseVersions,
@@ -16,7 +16,7 @@ import { environmentValues } from '../../../src/ides/environments/environment-va
 import { programText, withValues } from '../../../src/system/program-text.ts'
 import { shellQuote } from '../../../src/system/shell-quote.ts'
 import {
-  type VersionPlaces,
+  type VersionPaths,
   versionsScript,
 } from '../../../src/ides/environments/versions-script.ts'
 import { Versions } from '../../../src/ides/environments/versions.ts'
@@ -24,7 +24,7 @@ import { Ides } from '../../../src/ides/ides.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 
-const NOWHERE: LanguagePlaces = { paths: [], modules: [] }
+const NOWHERE: LanguagePaths = { paths: [], modules: [] }
 
 /** Creates a folder with a command in it, and returns the path of the command. */
 function command(folder: string, name: string, script: string, mode = 0o755): string {
@@ -63,7 +63,7 @@ function run(script: string, folder: string, environment: Record<string, string>
 
 function scan(
   folder: string,
-  places: Partial<VersionPlaces>,
+  places: Partial<VersionPaths>,
   environment: Record<string, string> = {},
 ) {
   const script = versionsScript({ python: NOWHERE, r: NOWHERE, ...places }, join(folder, 'opt'))
@@ -166,7 +166,7 @@ t.test('knows which versions run without a choice, also before the first session
   python(`${folder}/path`, '3.8.1')
   r(`${folder}/path`, '4.1.0')
   r(`${folder}/opt/R/4.4.1`, '4.4.1')
-  const automatic = (places: Partial<VersionPlaces>) =>
+  const automatic = (places: Partial<VersionPaths>) =>
     scan(folder, places).flatMap(({ label, automaticIn }) =>
       automaticIn ? [[label, automaticIn]] : [],
     )

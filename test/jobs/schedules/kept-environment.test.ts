@@ -29,7 +29,7 @@ const printed = (r = '/opt/R/4.2', version = '4.1.0') =>
 async function kept(changes: Partial<JobRequest>, output?: string) {
   const deps = {
     runAs: async () => output ?? Promise.reject(new Error('The account was asked.')),
-    ides: { rPlaces: { paths: [], modules: [] } },
+    ides: { rPaths: { paths: [], modules: [] } },
     // The R of a folder may be newer than the last scan.
     versions: { list: async (_user: string, { rescan = false }) => (rescan ? VERSIONS : []) },
   } as unknown as EnvironmentDeps

@@ -58,7 +58,7 @@ t.test(
 
 t.test('a connection fails like a direct one if the IDE does not listen', async (t) => {
   const agent = startAgent(t, ['sleep', '60'])
-  const place = await agent.place()
+  const place = await agent.address()
   await t.rejects(connectToAgent(place, agent.key, 'ide', WAIT_LIMIT_MS), { code: 'ECONNREFUSED' })
 })
 
@@ -81,7 +81,7 @@ t.test('a search tells an agent that does not run from one that is unreachable',
     code: 'ETIMEDOUT',
   })
   const other = startAgent(t, IDE)
-  const { port: foreign } = await other.place()
+  const { port: foreign } = await other.address()
   t.equal(
     await findAgent(['127.0.0.1'], key, WAIT_LIMIT_MS, [foreign]),
     'refused',

@@ -6,7 +6,7 @@ import { createServer, type Server } from 'node:net'
 import { text } from 'node:stream/consumers'
 import t, { type Test } from 'tap'
 import {
-  type AgentPlace,
+  type AgentAddress,
   queryAgent,
   connectToAgent,
   findAgent,
@@ -29,7 +29,7 @@ async function silentServer(t: Test, port = 0): Promise<number> {
 
 async function get(
   { key }: RunningAgent,
-  place: AgentPlace,
+  place: AgentAddress,
   destination: AgentDestination,
   path: string,
 ): Promise<string> {
@@ -50,7 +50,7 @@ const APP = `
 
 t.test('a node reaches the web apps of the session, and no other program', async (t) => {
   const agent = startAgent(t, [process.execPath, '-e', APP])
-  const place = await agent.place()
+  const place = await agent.address()
   const ports = await until(async () => {
     const found = await queryAgent(place, agent.key, '/ports', WAIT_LIMIT_MS)
     return found.length === 2 && found
@@ -76,7 +76,7 @@ t.test('a node reaches the web apps of the session, and no other program', async
 
 t.test('the agent uses the next port if other programs listen on the first ones', async (t) => {
   const taken = startAgent(t, IDE)
-  await taken.place()
+  await taken.address()
   const [port = 0] = agentPorts(taken.key)
   const environment = { ATELIER_AGENT_PORT: String(port) }
   const mark = `--mark=${randomUUID()}`
@@ -90,7 +90,7 @@ t.test('the agent uses the next port if other programs listen on the first ones'
   await silentServer(t, first)
   await silentServer(t, second)
   const agent = startAgent(t, IDE, { key })
-  t.equal((await agent.place()).port, third)
+  t.equal((await agent.address()).port, third)
 })
 
 /** An IDE that listens when it gets SIGUSR1. */
@@ -103,7 +103,7 @@ const LATE_IDE = `
 
 t.test('a connection waits for an IDE that is about to listen', async (t) => {
   const agent = startAgent(t, [process.execPath, '-e', LATE_IDE])
-  const place = await agent.place()
+  const place = await agent.address()
   await until(() => agent.output().includes('ready'))
   const answer = get(agent, place, 'ide', '/')
   // The agent has the first connection when it answers a later one.

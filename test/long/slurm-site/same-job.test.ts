@@ -34,8 +34,8 @@ const IMAGE_CASES: Cases = {
 
 /** Submits all jobs into a container. */
 class ImageWorkbench extends Workbench {
-  override get place(): object {
-    return { ...super.place, options: { image: 'no-python' } }
+  override get clusterField(): object {
+    return { ...super.clusterField, options: { image: 'no-python' } }
   }
 }
 

@@ -5,8 +5,8 @@ import {
   isExact,
   MAX_SCROLL_PX,
   movedBy,
-  placeAfterScroll,
-  placeAt,
+  positionAfterScroll,
+  positionAt,
   rowsAt,
   scrollHeightOf,
   scrollTopOf,
@@ -36,8 +36,8 @@ t.test('short output scrolls pixel by pixel', async (t) => {
   t.ok(isExact(SMALL))
   t.notOk(isExact(LARGE))
   t.notOk(isExact({ ...SMALL, wrap: true }))
-  t.strictSame(placeAt(430, SMALL), { at: 'line', line: 21, px: 10 })
-  t.strictSame(placeAt(20_000 - 600, SMALL), { at: 'end' })
+  t.strictSame(positionAt(430, SMALL), { at: 'line', line: 21, px: 10 })
+  t.strictSame(positionAt(20_000 - 600, SMALL), { at: 'end' })
 })
 
 t.test('the scroll bar and the output have the same start, middle and end', async (t) => {
@@ -45,7 +45,7 @@ t.test('the scroll bar and the output have the same start, middle and end', asyn
     t.equal(scrollTopOf(TOP, each), 0)
     t.equal(scrollTopOf({ at: 'end' }, each), Math.max(0, scrollHeightOf(each) - 600))
   }
-  const middle = placeAt(MAX_SCROLL_PX / 2, LARGE)
+  const middle = positionAt(MAX_SCROLL_PX / 2, LARGE)
   t.ok(middle.at === 'line' && Math.abs(middle.line - 750_000) < 100)
 })
 
@@ -55,7 +55,7 @@ t.test('converts a scroll position to a place and back', async () => {
     fc.property(cases, ([lines, part]) => {
       const each = geometry(lines)
       const top = part * Math.max(0, scrollHeightOf(each) - each.viewPx)
-      assert.ok(Math.abs(scrollTopOf(placeAt(top, each), each) - top) <= 1.01)
+      assert.ok(Math.abs(scrollTopOf(positionAt(top, each), each) - top) <= 1.01)
     }),
   )
 })
@@ -63,17 +63,17 @@ t.test('converts a scroll position to a place and back', async () => {
 t.test('small movements are exact, even if the scroll bar is scaled', async (t) => {
   const from = { at: 'line', line: 700_000, px: 5 } as const
   const scrollTop = scrollTopOf(from, LARGE)
-  const down = placeAfterScroll(from, { scrollTop: scrollTop + 100, delta: 100 }, LARGE, row)
+  const down = positionAfterScroll(from, { scrollTop: scrollTop + 100, delta: 100 }, LARGE, row)
   t.strictSame(down, { at: 'line', line: 700_005, px: 5 })
-  const up = placeAfterScroll(from, { scrollTop: scrollTop - 30, delta: -30 }, LARGE, row)
+  const up = positionAfterScroll(from, { scrollTop: scrollTop - 30, delta: -30 }, LARGE, row)
   t.strictSame(up, { at: 'line', line: 699_998, px: 15 })
 })
 
 t.test('a large movement jumps to the position of the scroll bar', async (t) => {
   const move = { scrollTop: MAX_SCROLL_PX / 4, delta: MAX_SCROLL_PX / 4 }
-  t.strictSame(placeAfterScroll(TOP, move, LARGE, row), placeAt(MAX_SCROLL_PX / 4, LARGE))
+  t.strictSame(positionAfterScroll(TOP, move, LARGE, row), positionAt(MAX_SCROLL_PX / 4, LARGE))
   const end = { scrollTop: MAX_SCROLL_PX - 600, delta: 1_000_000 }
-  t.strictSame(placeAfterScroll(TOP, end, LARGE, row), { at: 'end' })
+  t.strictSame(positionAfterScroll(TOP, end, LARGE, row), { at: 'end' })
 })
 
 t.test('at the ends of the scroll bar, small movements do not skip lines', async (t) => {
@@ -81,11 +81,11 @@ t.test('at the ends of the scroll bar, small movements do not skip lines', async
   const far = { at: 'line', line: 1_000_000, px: 0 } as const
   const near = { at: 'line', line: 1_499_950, px: 0 } as const
   const down = { scrollTop: most, delta: 40 }
-  t.strictSame(placeAfterScroll(far, down, LARGE, row), { at: 'line', line: 1_000_002, px: 0 })
-  t.strictSame(placeAfterScroll(near, down, LARGE, row), { at: 'end' })
+  t.strictSame(positionAfterScroll(far, down, LARGE, row), { at: 'line', line: 1_000_002, px: 0 })
+  t.strictSame(positionAfterScroll(near, down, LARGE, row), { at: 'end' })
   const up = { scrollTop: 0, delta: -40 }
-  t.strictSame(placeAfterScroll(far, up, LARGE, row), { at: 'line', line: 999_998, px: 0 })
-  t.strictSame(placeAfterScroll({ ...far, line: 3 }, up, LARGE, row), TOP)
+  t.strictSame(positionAfterScroll(far, up, LARGE, row), { at: 'line', line: 999_998, px: 0 })
+  t.strictSame(positionAfterScroll({ ...far, line: 3 }, up, LARGE, row), TOP)
 })
 
 t.test('scrolls wrapped lines by their heights', async (t) => {
@@ -104,7 +104,7 @@ t.test('renders a limited number of rows that fill the view', async () => {
       fc.double({ min: 0, max: 1, noNaN: true }),
       (lines, part) => {
         const each = geometry(lines)
-        const place = placeAt(part * scrollHeightOf(each), each)
+        const place = positionAt(part * scrollHeightOf(each), each)
         const { first, end } = rowsAt(place, each)
         assert.ok(first >= 0 && end <= lines && end - first <= 120)
         // The rows fill the view, or reach the end of the output.

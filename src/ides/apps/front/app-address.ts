@@ -7,7 +7,7 @@ import type { JobPort } from '../../../launcher/service/job.ts'
 import { connectToSocket } from '../../../system/full-backlog.ts'
 
 /** The two places where an app may listen, and the account that runs it. */
-export interface AppPlace {
+export interface AppEndpoints {
   readonly socket: string
   readonly port: number
   readonly uid: number
@@ -24,11 +24,11 @@ export async function freePort(): Promise<number> {
 
 /** Connects to an app by its socket, or else by its port. */
 export class AppAddress {
-  readonly #place: AppPlace
+  readonly #endpoints: AppEndpoints
   #listener: JobPort | undefined
 
-  constructor(place: AppPlace) {
-    this.#place = place
+  constructor(place: AppEndpoints) {
+    this.#endpoints = place
   }
 
   /**
@@ -36,7 +36,7 @@ export class AppAddress {
    * secret and the user's browser. So the same socket of the user must listen there before and after connecting.
    */
   async connect(): Promise<Socket> {
-    const { socket: path, port } = this.#place
+    const { socket: path, port } = this.#endpoints
     if (existsSync(path)) return connectToSocket(path)
     const before = this.#listener ?? this.#findListener()
     this.#listener = undefined
@@ -49,7 +49,7 @@ export class AppAddress {
   }
 
   #findListener(): JobPort | undefined {
-    const { port, uid } = this.#place
+    const { port, uid } = this.#endpoints
     const listeners = readListeners(readTcpTables).filter((each) => each.port === port)
     return portsOf(
       listeners,

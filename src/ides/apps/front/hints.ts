@@ -9,13 +9,13 @@ import {
   readListeners,
   servedPorts,
 } from '../../../launcher/plugins/kit/served-ports.ts'
-import type { AppPlace } from './app-address.ts'
+import type { AppEndpoints } from './app-address.ts'
 import { HINT_MARK, WAIT_MARK } from './protocol.ts'
 
 /** The time between two looks at a starting app, in ms. Each reads all of /proc. */
 const LOOK_MS = 3000
 
-interface HintDeps extends AppPlace {
+interface HintDeps extends AppEndpoints {
   readonly environment: NodeJS.ProcessEnv
   /** True if the Launcher has closed the port to other accounts and computers. */
   readonly isPrivate: boolean

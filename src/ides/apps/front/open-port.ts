@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { get, type IncomingMessage } from 'node:http'
-import { AppAddress, type AppPlace } from './app-address.ts'
+import { AppAddress, type AppEndpoints } from './app-address.ts'
 import { type FrontSettings, SIGN_IN_PATH } from './protocol.ts'
 
 const ANSWER_MS = 30_000
@@ -8,7 +8,7 @@ const MAX_REDIRECTS = 5
 
 /** Asks for the page of an app at its port without the secret, as another account could. Returns whether the app answers. */
 export async function respondsWithoutSecret(
-  place: AppPlace,
+  place: AppEndpoints,
   { prefix, secretHeader }: Pick<FrontSettings, 'prefix' | 'secretHeader'>,
 ): Promise<boolean> {
   const address = new AppAddress({ ...place, socket: '' })

@@ -19,7 +19,7 @@ export const faultChecks: readonly Check[] = [
     behaviour: 'refuses a message of an unknown type, and keeps running',
     says: 'An unknown request is error 1 or 2, because a newer Launcher may send it.',
     async run({ bench }) {
-      const plugin = await bench.bootstrapped(bench.newPlace())
+      const plugin = await bench.bootstrapped(bench.newDirectoryName())
       const requestId = plugin.send({ messageType: UNKNOWN_TYPE })
       const what = 'a response to a message of an unknown type'
       const answer = await plugin.until(() => plugin.responses(requestId)[0] ?? plugin.ending, what)
@@ -172,7 +172,7 @@ async function expectAlive(plugin: Conversation): Promise<void> {
 
 /** Throws CheckFailure unless the plugin exits or responds to a later request after it gets these bytes. */
 async function expectEndOrLife({ bench }: CheckDeps, bytes: Buffer, what: string): Promise<void> {
-  const plugin = await bench.bootstrapped(bench.newPlace())
+  const plugin = await bench.bootstrapped(bench.newDirectoryName())
   plugin.sendBytes(bytes)
   const user = { username: '*', requestUsername: '*' }
   const question = { messageType: REQUEST.get, ...user, jobId: '*', encodedJobId: '*' }

@@ -17,7 +17,7 @@ export const restartChecks: readonly Check[] = [
     behaviour: 'exits when its input ends',
     says: 'Plugins must not keep running after their Launcher has exited.',
     async run({ bench }) {
-      const plugin = await bench.bootstrapped(bench.newPlace())
+      const plugin = await bench.bootstrapped(bench.newDirectoryName())
       plugin.hangUp()
       await plugin.untilEnded('the exit of the plugin after its input has ended')
     },
@@ -27,7 +27,7 @@ export const restartChecks: readonly Check[] = [
     behaviour: 'exits after SIGTERM',
     says: 'The Launcher sends a signal to its plugins when it stops.',
     async run({ bench }) {
-      const plugin = await bench.bootstrapped(bench.newPlace())
+      const plugin = await bench.bootstrapped(bench.newDirectoryName())
       plugin.signal('SIGTERM')
       await plugin.untilEnded('the exit of the plugin after SIGTERM')
     },
@@ -55,7 +55,7 @@ export const restartChecks: readonly Check[] = [
     behaviour: 'returns the output that a job wrote before and during a restart',
     says: 'Output survives the plugin.',
     async run({ bench }) {
-      const place = bench.newPlace()
+      const place = bench.newDirectoryName()
       const first = await started(bench, place)
       const { id } = await first.jobs.begun('echo before; sleep 2; echo after')
       await end(first.plugin, 'SIGKILL')
@@ -73,7 +73,7 @@ export const restartChecks: readonly Check[] = [
     behaviour: 'returns the exit code of a job that ended while the plugin was stopped',
     says: 'Such a job is Finished, with its exit code.',
     async run({ bench }) {
-      const place = bench.newPlace()
+      const place = bench.newDirectoryName()
       const first = await started(bench, place)
       const { id } = await first.jobs.begun('sleep 1; exit 6')
       await end(first.plugin, 'SIGKILL')
@@ -100,7 +100,7 @@ async function end(plugin: Conversation, ending: Ending): Promise<void> {
 }
 
 async function endAndStartAgain({ bench }: CheckDeps, ending: Ending): Promise<void> {
-  const place = bench.newPlace()
+  const place = bench.newDirectoryName()
   const first = await started(bench, place)
   const running = await first.jobs.running(LONG)
   const finished = await first.jobs.ended('exit 4')

@@ -45,8 +45,8 @@ async function runSession(deps: CheckDeps): Promise<void> {
   const key = randomBytes(32)
   const tag = `session:${bench.mark}`
   const { id } = await jobs.submit('', {
-    exe: bench.places.node,
-    args: [`${bench.places.installation}/dist/src/agent.js`, '--', '/bin/sh', '-c', SCRIPT, TEXT],
+    exe: bench.paths.node,
+    args: [`${bench.paths.installation}/dist/src/agent.js`, '--', '/bin/sh', '-c', SCRIPT, TEXT],
     environment: [
       { name: 'ATELIER_AGENT_KEY', value: key.toString('hex') },
       { name: 'ATELIER_TEXT', value: TEXT },
@@ -89,7 +89,7 @@ async function untilAgentAnswers(deps: CheckDeps, id: string, key: Buffer): Prom
 }
 
 async function whyEnded(deps: CheckDeps, id: string): Promise<string> {
-  const { node, installation } = deps.bench.places
+  const { node, installation } = deps.bench.paths
   const { status, statusMessage = '' } = await deps.jobs.get(id)
   const output = await wholeOutput(deps, id, 2).catch(() => '')
   const said = output.trim().slice(-300) || statusMessage || status

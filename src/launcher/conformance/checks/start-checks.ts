@@ -18,7 +18,7 @@ export const startChecks: readonly Check[] = [
     behaviour: 'responds to the bootstrap request with its API version',
     says: 'Response 1 has `version` with major, minor and patch. The major version must equal the Launcher’s.',
     async run({ bench }) {
-      const plugin = bench.started(bench.newPlace())
+      const plugin = bench.started(bench.newDirectoryName())
       const question = { messageType: REQUEST.bootstrap, version: API_VERSION }
       const answer = await plugin.request(question, 'the bootstrap request')
       const { major } = parseResponse(answer, version, 'a bootstrap response').version
@@ -34,7 +34,7 @@ export const startChecks: readonly Check[] = [
     behaviour: 'refuses a Launcher with another major version',
     says: 'The response to a bootstrap request with another major version is error 10.',
     async run({ bench }) {
-      const plugin = bench.started(bench.newPlace())
+      const plugin = bench.started(bench.newDirectoryName())
       const other = { major: API_VERSION.major + 96, minor: 0, patch: 0 }
       const question = { messageType: REQUEST.bootstrap, version: other }
       const answer = await plugin.request(question, 'a bootstrap request with version 99')

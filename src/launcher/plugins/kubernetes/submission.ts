@@ -58,7 +58,7 @@ export function idOf({ user, tags }: Pick<SubmittedJob, 'user' | 'tags'>): strin
  */
 export class Submission {
   readonly #deps: SubmissionDeps
-  readonly #places = new Semaphore({ atOnce: AT_ONCE })
+  readonly #semaphore = new Semaphore({ atOnce: AT_ONCE })
   /** The submissions that have not ended, by the id of their job. */
   readonly #pending = new Map<string, Promise<ApiJob>>()
 
@@ -72,7 +72,7 @@ export class Submission {
     // The Launcher may ask again while a submission waits.
     const pending = this.#pending.get(id)
     if (pending !== undefined) return pending
-    const submission = this.#places.take(() => this.#submit(id, submitted))
+    const submission = this.#semaphore.take(() => this.#submit(id, submitted))
     this.#pending.set(id, submission)
     try {
       return await submission

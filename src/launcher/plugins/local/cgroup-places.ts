@@ -4,7 +4,7 @@ import { tryOr } from '../../../system/fallbacks.ts'
 import { isWritable } from '../../../system/files/file-access.ts'
 
 /** The folders of cgroups(7) in which this system allows a cgroup for each job. */
-export interface CgroupPlaces {
+export interface CgroupPaths {
   readonly version: 1 | 2
   /** Missing if the controller is not available. In version 2, all folders are the same. */
   readonly memory?: string
@@ -19,11 +19,11 @@ export interface CgroupPlaces {
  * controller, because a controller belongs to only one version. If the mount does not contain the path, it uses the
  * mount's root. `controllersOf` returns the controllers of a folder in version 2.
  */
-export function cgroupPlaces(
+export function findCgroupPaths(
   selfCgroup: string,
   mountinfo: string,
   controllersOf: (folder: string) => readonly string[],
-): CgroupPlaces | undefined {
+): CgroupPaths | undefined {
   const mounts = mountinfo.split('\n').flatMap(readMount)
   const own = selfCgroup.split('\n').flatMap(readMembership)
   const memory = placeOf('memory', own, mounts)
@@ -51,7 +51,7 @@ export function cgroupPlaces(
 }
 
 /** Where each job gets a cgroup without limits, which its processes cannot leave. */
-export interface TrackingPlace {
+export interface TrackingCgroup {
   readonly folder: string
   /**
    * How to kill all processes of a cgroup at once: with the freezer of version 1, with a file in version 2, or one by
@@ -66,7 +66,7 @@ export interface TrackingPlace {
  * Finds the place for tracking jobs: the freezer of version 1, which systemd does not use, else version 2, else any
  * controller of version 1.
  */
-function trackingPlace(selfCgroup: string, mountinfo: string): TrackingPlace | undefined {
+function trackingPlace(selfCgroup: string, mountinfo: string): TrackingCgroup | undefined {
   const mounts = mountinfo.split('\n').flatMap(readMount)
   const own = selfCgroup.split('\n').flatMap(readMembership)
   const freezer = placeOf('freezer', own, mounts)
@@ -88,7 +88,11 @@ const LEAF_AT_END = new RegExp(`/${OWN_LEAF}$`)
  * Finds the cgroups of another systemd unit from its /proc/self/cgroup, if they differ from our own. In version 2, this
  * is a leaf, because cgroups of jobs next to it may have controllers.
  */
-export function unitPlaces(unitCgroup: string, selfCgroup: string, mountinfo: string): string[] {
+export function unitCgroupPaths(
+  unitCgroup: string,
+  selfCgroup: string,
+  mountinfo: string,
+): string[] {
   const mounts = mountinfo.split('\n').flatMap(readMount)
   const ours = new Set(selfCgroup.split('\n'))
   const others = unitCgroup.split('\n').filter((line) => !ours.has(line))
@@ -108,22 +112,22 @@ export const OWN_CGROUPS = '/proc/self/cgroup'
  * Finds the places for this process, or for the unit in which `file` was copied from OWN_CGROUPS. Returns undefined if
  * there are none or they cannot be read.
  */
-export function ownCgroupPlaces(file?: string): CgroupPlaces | undefined {
+export function ownCgroupPaths(file?: string): CgroupPaths | undefined {
   return placesIn(file, (selfCgroup, mountinfo) =>
-    cgroupPlaces(selfCgroup, mountinfo, (folder) =>
+    findCgroupPaths(selfCgroup, mountinfo, (folder) =>
       readFileSync(join(folder, 'cgroup.controllers'), 'utf8').trim().split(' '),
     ),
   )
 }
 
 /** Returns the types of limits for which this process cannot create cgroups in these places. */
-export function unenforcedLimits(places: CgroupPlaces | undefined): string[] {
+export function unenforcedLimits(places: CgroupPaths | undefined): string[] {
   const byType = { cpuCount: places?.cpu, memory: places?.memory, processes: places?.pids }
   return Object.entries(byType).flatMap(([type, place]) => (place && isWritable(place) ? [] : type))
 }
 
 /** Finds the place for tracking jobs. `file` has the same meaning as above. */
-export function ownTrackingPlace(file?: string): TrackingPlace | undefined {
+export function ownTrackingCgroup(file?: string): TrackingCgroup | undefined {
   return placesIn(file, trackingPlace)
 }
 

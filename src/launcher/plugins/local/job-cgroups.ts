@@ -2,7 +2,7 @@ import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { tryOr } from '../../../system/fallbacks.ts'
 import { cgroupsIn, moveInto, pidsIn, readOr, removeCgroup } from './cgroup-files.ts'
-import { type CgroupPlaces, OWN_LEAF } from './cgroup-places.ts'
+import { type CgroupPaths, OWN_LEAF } from './cgroup-places.ts'
 import { type Limits, NO_LIMITS } from '../kit/job-record.ts'
 
 /** The share of its memory limit that a cgroup has used when a request for several pages fails. */
@@ -13,7 +13,7 @@ const MAX_MOVES = 10
 
 /** Manages the cgroups of jobs with limits: one folder for each job and controller, which the job enters at its start. */
 export class JobCgroups {
-  readonly #places: CgroupPlaces | undefined
+  readonly #paths: CgroupPaths | undefined
   readonly #name: string
 
   /** `name` is the name of the cgroup that contains all our jobs. */
@@ -21,10 +21,10 @@ export class JobCgroups {
     places,
     name = 'atelier-jobs',
   }: {
-    places: CgroupPlaces | undefined
+    places: CgroupPaths | undefined
     name?: string
   }) {
-    this.#places = places
+    this.#paths = places
     this.#name = name
   }
 
@@ -36,7 +36,7 @@ export class JobCgroups {
     id: string,
     limits: Limits,
   ): { readonly folders: readonly string[]; readonly remaining: Limits } {
-    const places = this.#places
+    const places = this.#paths
     const { enforced, remaining } = divideLimits(places, limits)
     const wanted =
       places === undefined ? [] : limitFiles(places, { ...enforced, nice: limits.nice })
@@ -67,7 +67,7 @@ export class JobCgroups {
    * of the server or of all jobs together. Returns undefined if the kernel killed none.
    */
   fullMemory(folders: readonly string[]): 'own' | 'shared' | undefined {
-    const isV1 = this.#places?.version === 1
+    const isV1 = this.#paths?.version === 1
     const events = isV1 ? 'memory.oom_control' : 'memory.events'
     if (this.#count(folders, events, /^oom_kill (\d+)$/m) === 0) return undefined
     const atLimit = isV1
@@ -87,7 +87,7 @@ export class JobCgroups {
    */
   memory(folders: readonly string[]): number | undefined {
     const [file, cache] =
-      this.#places?.version === 1
+      this.#paths?.version === 1
         ? ['memory.usage_in_bytes', /^total_inactive_file (\d+)$/m]
         : ['memory.current', /^inactive_file (\d+)$/m]
     for (const folder of folders) {
@@ -113,7 +113,7 @@ export class JobCgroups {
    * those with processes stay, because they may belong to another Atelier on this host.
    */
   removeOthers(ids: ReadonlySet<string>): void {
-    const { memory, cpu, pids, cpuacct } = this.#places ?? {}
+    const { memory, cpu, pids, cpuacct } = this.#paths ?? {}
     const places = [memory, cpu, pids, cpuacct].filter((place) => place !== undefined)
     for (const parent of new Set(places.map((place) => join(place, this.#name)))) {
       const folders = cgroupsIn(parent).filter((name) => !ids.has(name))
@@ -128,7 +128,7 @@ export class JobCgroups {
 
   /** In version 1, creates the cgroup that counts a job's processor time. A job also runs without it. */
   #createCounting(id: string, { nice }: Limits): string[] {
-    const { cpu, cpuacct } = this.#places ?? {}
+    const { cpu, cpuacct } = this.#paths ?? {}
     if (cpuacct === undefined) return []
     const folder = join(cpuacct, this.#name, id)
     try {
@@ -215,7 +215,7 @@ interface LimitFile {
 
 /** Divides limits into those that cgroups can enforce here (`enforced`), and the others (`remaining`). */
 function divideLimits(
-  places: CgroupPlaces | undefined,
+  places: CgroupPaths | undefined,
   limits: Limits,
 ): { readonly enforced: Limits; readonly remaining: Limits } {
   const { cpu, memory, pids } = places ?? {}
@@ -238,7 +238,7 @@ function divideLimits(
 
 /** Returns the files that set these limits, for the available controllers. */
 function limitFiles(
-  places: CgroupPlaces,
+  places: CgroupPaths,
   { cpus, memoryBytes, processes, nice }: Limits,
 ): readonly LimitFile[] {
   const { version, cpu, memory, pids } = places

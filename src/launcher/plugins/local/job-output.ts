@@ -109,7 +109,7 @@ export class OutputFollower {
   /** Yields new output up to the offset `end`, and ends when there is no more at the moment. */
   async *read(end = Infinity): AsyncGenerator<string> {
     for (;;) {
-      if (this.#lostItsPlace()) {
+      if (this.#lostItsPosition()) {
         this.#moveTo(this.#output.start)
         this.#generation = this.#output.generation
         yield TRUNCATED
@@ -152,7 +152,7 @@ export class OutputFollower {
     this.#decoder = new OutputDecoder()
   }
 
-  #lostItsPlace(): boolean {
+  #lostItsPosition(): boolean {
     const { head, start, generation } = this.#output
     if (this.#position > head) return this.#position < start || this.#generation !== generation
     // The reader is still in the head, which is never trimmed.

@@ -5,7 +5,7 @@ import type { RequestOf } from '../../service/plugin-requests.ts'
 import { RESPONSE } from '../../service/protocol.ts'
 import { type PluginResponse } from '../kit/answers.ts'
 import { readPluginConfig, servePlugin, type ServerOptions } from '../kit/plugin-server.ts'
-import { ownCgroupPlaces, ownTrackingPlace, unenforcedLimits } from './cgroup-places.ts'
+import { ownCgroupPaths, ownTrackingCgroup, unenforcedLimits } from './cgroup-places.ts'
 import { GpuAssignments } from './gpus/assignments.ts'
 import { DeviceCgroups } from './gpus/device-cgroups.ts'
 import { GpuWatch } from './gpus/gpu-watch.ts'
@@ -81,7 +81,7 @@ export async function runLocalPlugin(options: LocalPluginOptions): Promise<void>
       ...CLUSTER_INFO,
       ...gpuInfo(gpus, username),
       ...(username === '*' && { startProblem: startProblem() }),
-      unenforcedLimits: unenforcedLimits(ownCgroupPlaces(options.unitCgroupFile)),
+      unenforcedLimits: unenforcedLimits(ownCgroupPaths(options.unitCgroupFile)),
     }),
     reload: () => jobs.keepFor(expiryMs()),
   })
@@ -122,10 +122,10 @@ function localJobs(
       serverUser: options.serverUser,
     }),
     cgroups: new JobCgroups({
-      places: ownCgroupPlaces(unit),
+      places: ownCgroupPaths(unit),
       name: cgroupOfScratch(scratchPath),
     }),
-    tracking: new TrackingCgroups({ place: ownTrackingPlace(unit), scratchPath, log }),
+    tracking: new TrackingCgroups({ place: ownTrackingCgroup(unit), scratchPath, log }),
     unit: new UnitCgroups({ file: unit, log }),
     sessions: new PamSessions({ login: options.login ?? PLAIN_LOGIN, log }),
     gpus,

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Log } from '../../../log.ts'
 import { sendSignal } from '../../../system/send-signal.ts'
 import { cgroupsIn, moveInto, pidsIn, readOr, removeCgroup, tryWrite } from './cgroup-files.ts'
-import { MOUNTS, OWN_CGROUPS, type TrackingPlace, unitPlaces } from './cgroup-places.ts'
+import { MOUNTS, OWN_CGROUPS, type TrackingCgroup, unitCgroupPaths } from './cgroup-places.ts'
 import { cpuSecondsIn, type JobCgroups } from './job-cgroups.ts'
 import type { JobDirectory } from './job-directory.ts'
 import {
@@ -34,7 +34,7 @@ export class TrackingCgroups {
   #failed = false
 
   constructor(deps: {
-    readonly place: TrackingPlace | undefined
+    readonly place: TrackingCgroup | undefined
     /** The scratch path of these jobs, because two Ateliers on one host must not remove each other's cgroups. */
     readonly scratchPath: string
     readonly log: Log
@@ -126,7 +126,7 @@ export class UnitCgroups {
       const [unit = '', own = '', mounts = ''] = [this.#deps.file, OWN_CGROUPS, MOUNTS].map(
         (file) => readFileSync(file, 'utf8'),
       )
-      const folders = unitPlaces(unit, own, mounts)
+      const folders = unitCgroupPaths(unit, own, mounts)
       for (const folder of folders) mkdirSync(folder, { recursive: true })
       return folders
     } catch (error) {

@@ -10,7 +10,7 @@ import { findingOf } from '../examine.ts'
 const WORST_FIRST = ['failed', 'warning', 'skipped'] as const
 
 /** A Launcher cluster of type "slurm". */
-export interface SlurmPlace {
+export interface SlurmClusterAccess {
   readonly name: string
   readonly commands: SlurmCommands
 }
@@ -22,7 +22,7 @@ export function hasSlurm({ launcher }: Config): boolean {
 /** Examines all Slurm clusters at the same time. Throws a CheckSkipped if there is no such cluster. */
 export async function examineSlurm(
   { launcher }: Config,
-  look: (place: SlurmPlace) => Promise<Finding>,
+  look: (place: SlurmClusterAccess) => Promise<Finding>,
 ): Promise<Finding> {
   const clusters = Object.entries(launcher.clusters).filter(([, { type }]) => type === 'slurm')
   if (clusters.length === 0) throw new CheckSkipped('No Launcher cluster has the type "slurm".')

@@ -1,6 +1,6 @@
 import { packageCommand } from '../../../system/package-manager.ts'
 import { type Check, failed, type Finding, ok, warning } from '../check.ts'
-import { examineSlurm, hasSlurm, type SlurmPlace } from './slurm-clusters.ts'
+import { examineSlurm, hasSlurm, type SlurmClusterAccess } from './slurm-clusters.ts'
 
 /** The first version that Atelier is tested with. */
 const OLDEST = 22.05
@@ -13,7 +13,7 @@ export const slurmCommands: Check = {
   run: ({ config }) => examineSlurm(config, examine),
 }
 
-async function examine({ name, commands }: SlurmPlace): Promise<Finding> {
+async function examine({ name, commands }: SlurmClusterAccess): Promise<Finding> {
   const shown = await commands.run('sinfo', ['--version'])
   if (shown.kind !== 'done') {
     return failed(

@@ -1,7 +1,7 @@
 import { Button, Modal, Stack, TextInput } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState, type FormEvent, type ReactNode } from 'react'
-import type { Place } from '../../../files/protocol.ts'
+import type { NamedPath } from '../../../files/protocol.ts'
 import { useServices } from '../../api/services.tsx'
 import { DialogButtons } from '../../shell/buttons.tsx'
 import { Problem } from '../../shell/load-problem.tsx'
@@ -9,7 +9,7 @@ import { FOLDERS } from './folder-query.ts'
 
 /** What gets a name: an existing file or folder, or a new folder. */
 export type Naming =
-  | { readonly kind: 'rename'; readonly entry: Place }
+  | { readonly kind: 'rename'; readonly entry: NamedPath }
   | { readonly kind: 'folder'; readonly folder: string }
 
 /** Asks for the name of a new folder, or the new name of a file or folder. */

@@ -2,7 +2,7 @@ import { Button, Group, Loader, Modal, Stack, Text } from '@mantine/core'
 import { notifications } from '@mantine/notifications'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState, type ReactNode } from 'react'
-import type { Moved, Place, Relocation } from '../../../files/protocol.ts'
+import type { Moved, NamedPath, Relocation } from '../../../files/protocol.ts'
 import { useServices } from '../../api/services.tsx'
 import { Problem } from '../../shell/load-problem.tsx'
 import { Hint } from '../../shell/texts.ts'
@@ -14,7 +14,7 @@ import { moveFiles, report } from './use-file-changes.ts'
 /** Files and folders that the user wants to move or copy. */
 export interface Relocating {
   readonly operation: 'move' | 'copy'
-  readonly entries: readonly Place[]
+  readonly entries: readonly NamedPath[]
   /** The folder that they are in. */
   readonly from: string
 }
@@ -27,7 +27,7 @@ const WORDS = {
 /** How many of the names that exist already are shown. */
 const MAX_NAMES = 5
 
-type Attempt = Omit<Relocation, 'paths'> & { readonly entries: readonly Place[] }
+type Attempt = Omit<Relocation, 'paths'> & { readonly entries: readonly NamedPath[] }
 
 /** Asks for a folder, moves or copies files there, and asks what to do with names that exist already. */
 export function RelocateDialog({
@@ -43,7 +43,7 @@ export function RelocateDialog({
   const { api } = useServices()
   const queries = useQueryClient()
   const { verb, running, done } = WORDS[operation]
-  const [arrived, setArrived] = useState<readonly Place[]>([])
+  const [arrived, setArrived] = useState<readonly NamedPath[]>([])
   const [conflict, setConflict] = useState<Omit<Attempt, 'ifExists'> | null>(null)
   const [problem, setProblem] = useState<string | null>(null)
   const relocate = useMutation({
@@ -161,6 +161,6 @@ function showNotes(items: readonly Moved[]): void {
   notifications.show({ title: 'About this move', message, autoClose: false })
 }
 
-function counted(entries: readonly Place[]): string {
+function counted(entries: readonly NamedPath[]): string {
   return entries.length === 1 ? (entries[0]?.name ?? '') : `${entries.length} files and folders`
 }

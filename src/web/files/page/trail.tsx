@@ -1,13 +1,13 @@
 import { IconHome } from '@tabler/icons-react'
 import { Fragment, type ReactNode } from 'react'
 import { Link } from 'wouter'
-import type { Place } from '../../../files/protocol.ts'
+import type { NamedPath } from '../../../files/protocol.ts'
 import { IconButton } from '../../shell/buttons.tsx'
 import { folderAddress } from './addresses.ts'
 import styles from './page.module.css'
 
 /** Links to the home folder and to the folders from the top to the current one. */
-export function Trail({ trail }: { trail: readonly Place[] }): ReactNode {
+export function Trail({ trail }: { trail: readonly NamedPath[] }): ReactNode {
   return (
     <nav aria-label="Folders" className={styles['trail']}>
       <IconButton component={Link} href="/files" aria-label="Home folder" title="Home folder">

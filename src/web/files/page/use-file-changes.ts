@@ -1,6 +1,6 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
-import type { Moved, Place, Relocation } from '../../../files/protocol.ts'
+import type { Moved, NamedPath, Relocation } from '../../../files/protocol.ts'
 import { useServices } from '../../api/services.tsx'
 import { showProblem } from '../../shell/show-problem.ts'
 import { summarizeProblems } from './problem-summary.ts'
@@ -18,7 +18,7 @@ interface Removed {
 
 /** Files and folders that the bin cannot take. */
 interface Binless {
-  readonly entries: readonly Place[]
+  readonly entries: readonly NamedPath[]
   /** Why the bin cannot take the first one. */
   readonly problem: string
 }
@@ -27,7 +27,7 @@ interface Binless {
 export interface FileChanges {
   readonly removed: Removed | null
   readonly binless: Binless | null
-  readonly remove: (entries: readonly Place[]) => void
+  readonly remove: (entries: readonly NamedPath[]) => void
   /** Deletes the binless files for good. */
   readonly deleteBinless: () => void
   readonly keepBinless: () => void
@@ -46,7 +46,7 @@ export function useFileChanges(): FileChanges {
   const [binless, setBinless] = useState<Binless | null>(null)
   const changed = (): Promise<void> => queries.invalidateQueries({ queryKey: FOLDERS })
   const remove = useMutation({
-    mutationFn: (entries: readonly Place[]) =>
+    mutationFn: (entries: readonly NamedPath[]) =>
       moveFiles(
         api,
         'remove',

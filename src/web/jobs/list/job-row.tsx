@@ -7,7 +7,7 @@ import { formatBytes, formatBytesOf, formatPercentOf } from '../../format/format
 import { FinePrint } from '../../shell/texts.ts'
 import { JobSign } from '../job-sign.tsx'
 import { ShortWarnings } from '../job-warnings.tsx'
-import { placeOf, rowReasonOf } from '../job-words.ts'
+import { describeLocation, rowReasonOf } from '../job-words.ts'
 import { KindIcon } from '../kind-icon.tsx'
 import { RanFor } from '../ran-for.tsx'
 import { WhatNote } from '../what-note.tsx'
@@ -72,7 +72,7 @@ export function JobRow({
         <MaintenanceNote work={job} now={now} />
       </td>
       <Cell className={rows['place']} label="Where">
-        {placeOf(job)}
+        {describeLocation(job)}
       </Cell>
       <FigureCell label="Submitted">
         <Ago time={job.createdAt} now={now} />

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path'
-import { type Action, placesOf } from '../lab.ts'
+import { type Action, writableFolders } from '../lab.ts'
 import { saveScript } from '../scripts.ts'
 
 /** Edits a script that the person or a colleague has recently submitted. */
@@ -8,7 +8,7 @@ export const editScript: Action = {
   async run({ lab, person, random, about }) {
     const scripts = lab.programs
       .flatMap(({ script }) => script ?? [])
-      .filter((script) => placesOf(lab, person).includes(dirname(script)))
+      .filter((script) => writableFolders(lab, person).includes(dirname(script)))
     if (scripts.length === 0) return
     const script = random.pick(scripts.slice(-2))
     about(script)

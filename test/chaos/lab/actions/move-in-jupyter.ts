@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { errorOf } from '../../users/client.ts'
 import { moveFolder } from '../folders.ts'
-import { type Action, placesOf } from '../lab.ts'
+import { type Action, writableFolders } from '../lab.ts'
 import { PATIENCE_MS } from '../person.ts'
 import { sessionOf } from '../sessions.ts'
 
@@ -15,7 +15,8 @@ export const moveInJupyter: Action = {
     const shown = (path: string) =>
       relative(path.startsWith(person.home) ? person.home : lab.run.root, path)
     // Only a new session gets the link to a new team.
-    if (!placesOf(lab, person).every((place) => existsSync(join(person.home, shown(place))))) return
+    if (!writableFolders(lab, person).every((place) => existsSync(join(person.home, shown(place)))))
+      return
     await moveFolder(turn, async (from, to) => {
       const request = { body: { path: shown(to) }, patience: PATIENCE_MS }
       const answer = await person.client.request(

@@ -1,5 +1,5 @@
 import { changeFiles, isWrittenTo } from '../folders.ts'
-import { type Action, excuse, placesOf } from '../lab.ts'
+import { type Action, excuse, writableFolders } from '../lab.ts'
 
 /** Restores a folder that the person has removed, or deletes it for good. */
 export const openBin: Action = {
@@ -7,7 +7,8 @@ export const openBin: Action = {
   async run(turn) {
     const { lab, person, random, about } = turn
     const folder = [...lab.folders].find(
-      ({ removed, place }) => removed?.by === person && placesOf(lab, person).includes(place),
+      ({ removed, place }) =>
+        removed?.by === person && writableFolders(lab, person).includes(place),
     )
     if (folder?.removed === undefined) return
     about(folder.name)

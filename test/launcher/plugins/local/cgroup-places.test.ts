@@ -2,7 +2,10 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fc } from '../../../fixtures/properties.ts'
 import t from 'tap'
-import { cgroupPlaces, unitPlaces } from '../../../../src/launcher/plugins/local/cgroup-places.ts'
+import {
+  findCgroupPaths,
+  unitCgroupPaths,
+} from '../../../../src/launcher/plugins/local/cgroup-places.ts'
 import { cpuSecondsIn, JobCgroups } from '../../../../src/launcher/plugins/local/job-cgroups.ts'
 import {
   LIMIT_TYPES,
@@ -69,7 +72,7 @@ t.test('finds the cgroups of this process', async (t) => {
   ]
   for (const [name, own, mounts, expected] of cases)
     t.same(
-      cgroupPlaces(own, mounts, () => ['memory', 'pids']),
+      findCgroupPaths(own, mounts, () => ['memory', 'pids']),
       expected,
       name,
     )
@@ -78,7 +81,7 @@ t.test('finds the cgroups of this process', async (t) => {
 t.test('unexpected text from the kernel causes no exception', async () => {
   const line = fc.oneof(fc.string(), fc.constantFrom(...V1.split('\n'), V2, '0::/x', '4:memory:/a'))
   const text = fc.array(line).map((lines) => lines.join('\n'))
-  fc.assert(fc.property(text, text, (own, mounts) => void cgroupPlaces(own, mounts, () => [])))
+  fc.assert(fc.property(text, text, (own, mounts) => void findCgroupPaths(own, mounts, () => [])))
 })
 
 const ALL: Limits = { cpus: 1.5, memoryBytes: 1 << 20, processes: 99, openFiles: 500, nice: 3 }
@@ -190,9 +193,11 @@ t.test(
   async (t) => {
     const unit = '/atelier.slice/atelier-sessions.slice/atelier-sessions.service'
     const own = '/system.slice/atelier-launcher.service'
-    t.same(unitPlaces(`0::${unit}`, `0::${own}`, V2), [`/sys/fs/cgroup${unit}/atelier-launcher`])
+    t.same(unitCgroupPaths(`0::${unit}`, `0::${own}`, V2), [
+      `/sys/fs/cgroup${unit}/atelier-launcher`,
+    ])
     t.same(
-      unitPlaces(
+      unitCgroupPaths(
         `5:freezer:/\n4:memory:${unit}\n1:name=systemd:${unit}\n0::${unit}`,
         `5:freezer:/\n4:memory:${own}\n1:name=systemd:${own}\n0::${own}`,
         `${V1}\n41 31 0:41 / /sys/fs/cgroup/systemd rw - cgroup cgroup rw,xattr,name=systemd`,

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import t, { type Test } from 'tap'
-import { ownTrackingPlace } from '../../../../src/launcher/plugins/local/cgroup-places.ts'
+import { ownTrackingCgroup } from '../../../../src/launcher/plugins/local/cgroup-places.ts'
 import { GpuAssignments } from '../../../../src/launcher/plugins/local/gpus/assignments.ts'
 import { DeviceCgroups } from '../../../../src/launcher/plugins/local/gpus/device-cgroups.ts'
 import { GpuWatch } from '../../../../src/launcher/plugins/local/gpus/gpu-watch.ts'
@@ -55,7 +55,7 @@ async function server(t: Test, count: number, line = ANY) {
       expiryMs: 86_400_000,
       cgroups: new JobCgroups({ places: undefined }),
       tracking: new TrackingCgroups({
-        place: ownTrackingPlace(unitFile),
+        place: ownTrackingCgroup(unitFile),
         scratchPath,
         log: SILENT,
       }),

@@ -18,8 +18,8 @@ import { text } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
 import t, { type Test } from 'tap'
 import {
-  ownCgroupPlaces,
-  type CgroupPlaces,
+  ownCgroupPaths,
+  type CgroupPaths,
 } from '../../../../src/launcher/plugins/local/cgroup-places.ts'
 import { submittedJob } from '../../../../src/launcher/service/plugin-requests.ts'
 import { jobCommand, PLAIN_LOGIN } from '../../../../src/launcher/plugins/local/job-command.ts'
@@ -46,7 +46,7 @@ async function startJobs(
   t: Test,
   scratchPath: string,
   expiryMs = DAY,
-  places?: CgroupPlaces,
+  places?: CgroupPaths,
 ): Promise<LocalJobs> {
   const cgroups = new JobCgroups({ places })
   const tracking = new TrackingCgroups({ place: undefined, scratchPath, log: SILENT })
@@ -424,7 +424,7 @@ t.test(
   'a job that exceeds its memory limit is killed, and its status gives the reason',
   needs('cgroups'),
   async (t) => {
-    const places = ownCgroupPlaces()
+    const places = ownCgroupPaths()
     const jobs = await startJobs(t, shortDirectory(t), DAY, places)
     const job = await jobs.submit(shell(HOG, limited('memory', '100')))
     await until(() => job.hasEnded)
@@ -440,7 +440,7 @@ t.test(
   'a job keeps running if only a child process exceeds the memory limit, and reports it',
   needs('cgroups'),
   async (t) => {
-    const places = ownCgroupPlaces()
+    const places = ownCgroupPaths()
     const jobs = await startJobs(t, shortDirectory(t), DAY, places)
     const job = await jobs.submit(shell(`(${HOG}); sleep 1000`, limited('memory', '100')))
     await until(() => job.record.statusMessage !== '')
@@ -464,7 +464,7 @@ t.test(
   'a job cannot exceed its process limit, and its status reports the limit',
   needs('cgroups'),
   async (t) => {
-    const places = ownCgroupPlaces()
+    const places = ownCgroupPaths()
     const jobs = await startJobs(t, shortDirectory(t), DAY, places)
     // The login shell counts towards the limit too, and must stay well below it.
     const script = 'for each in $(seq 60); do sleep 1000 & done; wait'
@@ -560,7 +560,7 @@ t.test('when the plugin starts, it removes old cgroups without a running job', a
 })
 
 t.test('a job cannot exceed its CPU limit', needs('cgroups'), async (t) => {
-  const places = ownCgroupPlaces()
+  const places = ownCgroupPaths()
   const jobs = await startJobs(t, shortDirectory(t), DAY, places)
   // The limit is so low that the job reaches it even on a busy machine.
   const job = await jobs.submit(shell('while :; do :; done', limited('cpuCount', '0.02')))

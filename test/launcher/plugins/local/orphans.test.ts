@@ -12,8 +12,8 @@ import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import {
-  ownTrackingPlace,
-  type TrackingPlace,
+  ownTrackingCgroup,
+  type TrackingCgroup,
 } from '../../../../src/launcher/plugins/local/cgroup-places.ts'
 import { submittedJob } from '../../../../src/launcher/service/plugin-requests.ts'
 import { JobCgroups } from '../../../../src/launcher/plugins/local/job-cgroups.ts'
@@ -43,7 +43,7 @@ const PLACES = (
     { folder: `${V1}/unified`, kills: 'unified' },
     { folder: V1, kills: 'unified' },
     { folder: `${V1}/pids`, kills: 'singly' },
-  ] satisfies TrackingPlace[]
+  ] satisfies TrackingCgroup[]
 ).filter(({ folder }) => existsSync(join(folder, 'cgroup.procs')) && isWritable(folder))
 
 /** Starts a detached process: it has its own session, no environment and no parent in the job. Prints its PID. */
@@ -52,7 +52,7 @@ const HIDDEN = `${HIDING}; exec sleep 1000`
 /** Starts a detached process that forks all the time, so its PID always changes. */
 const COMET = `(env -i setsid perl -e '$| = 1; print "up\\n"; while (1) { exit if fork }' &); exec sleep 1000`
 
-async function startJobs(t: Test, scratchPath: string, place?: TrackingPlace): Promise<LocalJobs> {
+async function startJobs(t: Test, scratchPath: string, place?: TrackingCgroup): Promise<LocalJobs> {
   const tracking = new TrackingCgroups({ place, scratchPath, log: SILENT })
   const cgroups = new JobCgroups({ places: undefined })
   const common = { ...plainJobs(SILENT), expiryMs: 60_000, cgroups, tracking, log: SILENT }
@@ -184,7 +184,7 @@ t.test(
 )
 
 t.test('root finds a writable cgroup to track jobs', needs('cgroups'), async (t) => {
-  const place = ownTrackingPlace()
+  const place = ownTrackingCgroup()
   t.ok(place && isWritable(place.folder), JSON.stringify(place))
 })
 
@@ -198,7 +198,7 @@ function impostor(t: Test, env: Record<string, string>): number {
 }
 
 /** Returns the names of the job cgroups for this scratch directory. */
-function foldersOf({ folder }: TrackingPlace, scratch: string): string[] {
+function foldersOf({ folder }: TrackingCgroup, scratch: string): string[] {
   const parent = join(folder, cgroupOfScratch(scratch))
   return readdirSync(parent).filter((name) => existsSync(join(parent, name, 'cgroup.procs')))
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { errorMessage } from '../../../../errors.ts'
 import { attachDeviceFilter } from '../../../../system/linux/device-filter.ts'
 import { cgroupsIn, pidsIn, readOr, removeCgroup } from '../cgroup-files.ts'
-import { MOUNTS, OWN_CGROUPS, ownTrackingPlace, unitPlaces } from '../cgroup-places.ts'
+import { MOUNTS, OWN_CGROUPS, ownTrackingCgroup, unitCgroupPaths } from '../cgroup-places.ts'
 import { cgroupOfScratch } from '../tracking-cgroups.ts'
 
 /**
@@ -22,8 +22,8 @@ export class DeviceCgroups {
   /** `unitFile` is a copy of OWN_CGROUPS from the unit for jobs. */
   constructor({ scratchPath, unitFile }: { scratchPath: string; unitFile: string | undefined }) {
     const [line = ''] = /^\d+:devices:.*$/m.exec(readOr(unitFile ?? OWN_CGROUPS, '')) ?? []
-    const [controller] = unitPlaces(line, '', readOr(MOUNTS, ''))
-    const tracking = ownTrackingPlace(unitFile)
+    const [controller] = unitCgroupPaths(line, '', readOr(MOUNTS, ''))
+    const tracking = ownTrackingCgroup(unitFile)
     const place = controller ?? (tracking?.kills === 'unified' ? tracking.folder : undefined)
     this.#version = controller === undefined ? 2 : 1
     this.#parent = place && join(place, cgroupOfScratch(scratchPath))
