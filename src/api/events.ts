@@ -90,7 +90,7 @@ export function eventRoutes(api: Api, deps: EventDeps): void {
     const jobChanged = (job: WorkbenchJob) => {
       if (job.user === user) stream.send('job', jobJson(job, jobExtras))
     }
-    const noticed = () => stream.send('notices', { items: notices.shown().map(noticeJson) })
+    const noticed = () => stream.send('notices', { items: notices.visible().map(noticeJson) })
     const unlisten = ideWatch.listen((items) => stream.send('ides', { items }))
     const unwatch = watchReachable({
       news: nodeNews,

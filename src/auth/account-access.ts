@@ -98,7 +98,7 @@ export class AccountCache {
   readonly #deps
   readonly #outage: LookupOutage
   readonly #now: () => number
-  readonly #known = new Map<string, Known>()
+  readonly #cache = new Map<string, Known>()
   readonly #reading = new Map<string, Promise<Known>>()
   #silentUntil = -Infinity
 
@@ -134,7 +134,7 @@ export class AccountCache {
   async lookUpNow(user: string): Promise<AccountAdmission> {
     if (this.#deps.rules().onlyUser === undefined && this.#now() >= this.#silentUntil) {
       const reading = this.#read(user)
-      const known = this.#known.get(user)
+      const known = this.#cache.get(user)
       await (known === undefined ? reading : Promise.race([reading, laterThan(PATIENCE_MS, known)]))
     }
     return this.check(user)
@@ -147,14 +147,14 @@ export class AccountCache {
   }
 
   /** Returns the account on which the user's last standing is based; undefined if there is none. */
-  found(user: string): FoundAccount | undefined {
-    return this.#known.get(user)?.found
+  cachedAccount(user: string): FoundAccount | undefined {
+    return this.#cache.get(user)?.found
   }
 
   /** Looks up all accounts again at their next use, because the rules have changed. Keeps the results for an outage. */
   outdate(): void {
-    for (const [user, known] of this.#known) {
-      this.#known.set(user, { ...known, triedAt: -Infinity, isOutdated: true })
+    for (const [user, known] of this.#cache) {
+      this.#cache.set(user, { ...known, triedAt: -Infinity, isOutdated: true })
     }
     this.#reading.clear()
   }
@@ -184,10 +184,10 @@ export class AccountCache {
 
   /** Returns the last result, unless it is older than an outage may last. */
   #valid(user: string): Known | undefined {
-    const known = this.#known.get(user)
+    const known = this.#cache.get(user)
     if (known === undefined || this.#now() - known.readAt <= Math.max(this.#deps.grace(), FRESH_MS))
       return known
-    this.#known.delete(user)
+    this.#cache.delete(user)
     return undefined
   }
 
@@ -225,8 +225,8 @@ export class AccountCache {
   }
 
   #remember(user: string, known: Known): Known {
-    if (this.#known.size >= REMEMBERED) this.#known.clear()
-    this.#known.set(user, known)
+    if (this.#cache.size >= REMEMBERED) this.#cache.clear()
+    this.#cache.set(user, known)
     return known
   }
 }

@@ -34,7 +34,7 @@ export class ApiTokens {
   readonly #now: () => number
   readonly #isRevoked: IsRevoked
   /** Recently used tokens by their hashes, without the tokens themselves. */
-  readonly #known = new Map<string, KnownToken>()
+  readonly #cache = new Map<string, KnownToken>()
   readonly #reading = new Map<string, Promise<KnownToken>>()
   readonly #connections = new TokenConnections()
   #revocations = 0
@@ -116,7 +116,7 @@ export class ApiTokens {
     }
     const hash = bearerTokenHash(text)
     const key = keyOf(hash)
-    const remembered = this.#known.get(key)
+    const remembered = this.#cache.get(key)
     const known =
       remembered !== undefined && remembered.freshUntil > this.#now()
         ? remembered
@@ -131,7 +131,7 @@ export class ApiTokens {
   /** Returns whether the cache has this token, and no revocation of it is known. */
   isRemembered(authorization: string): boolean {
     const text = readBearer(authorization)
-    return text !== undefined && this.#known.get(keyOf(bearerTokenHash(text))) !== undefined
+    return text !== undefined && this.#cache.get(keyOf(bearerTokenHash(text))) !== undefined
   }
 
   /** Calls `end` once when the token is revoked or expires. Returns a function that cancels this. */
@@ -143,7 +143,7 @@ export class ApiTokens {
   /** Removes a token from the cache because it was revoked, possibly on another node. */
   changed(id: string): void {
     this.#startAnew()
-    for (const [key, { token }] of this.#known) if (token.id === id) this.#known.delete(key)
+    for (const [key, { token }] of this.#cache) if (token.id === id) this.#cache.delete(key)
     this.#connections.end(id)
   }
 
@@ -159,7 +159,7 @@ export class ApiTokens {
   /** Reads every token again at its next use. */
   refresh(): void {
     this.#startAnew()
-    for (const known of this.#known.values()) known.freshUntil = -Infinity
+    for (const known of this.#cache.values()) known.freshUntil = -Infinity
   }
 
   /** Discards running reads, because their results may be older than a revocation. */
@@ -188,7 +188,7 @@ export class ApiTokens {
       return this.#duringOutage(key, error)
     }
     if (token === undefined) {
-      this.#known.delete(key)
+      this.#cache.delete(key)
       throw new AtelierError('TOKEN_INVALID')
     }
     const known: KnownToken = {
@@ -198,14 +198,14 @@ export class ApiTokens {
       touchedAt: token.lastUsedAt?.getTime() ?? -Infinity,
     }
     if (before === this.#revocations) {
-      if (this.#known.size >= REMEMBERED) this.#known.clear()
-      this.#known.set(key, known)
+      if (this.#cache.size >= REMEMBERED) this.#cache.clear()
+      this.#cache.set(key, known)
     }
     return known
   }
 
   #duringOutage(key: string, error: unknown): KnownToken {
-    const known = this.#known.get(key)
+    const known = this.#cache.get(key)
     const isOutage = error instanceof AtelierError && error.code === 'DATABASE_UNAVAILABLE'
     if (!isOutage || known === undefined || this.#now() - known.readAt > OUTAGE_MS) throw error
     known.freshUntil = this.#now() + OUTAGE_RETRY_MS

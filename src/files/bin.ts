@@ -52,7 +52,7 @@ export class FileBin {
 
   /** Moves files, folders or links to the bin, or deletes them for good. */
   async remove({ paths, forGood }: Removal): Promise<readonly Moved[]> {
-    return eachOf(paths, 'remove', (path) => (forGood ? this.#delete(path) : this.put(path)))
+    return forEachPath(paths, 'remove', (path) => (forGood ? this.#delete(path) : this.put(path)))
   }
 
   /** Lists the bin of a folder's team or else of the home, and that of its file system, the last removed entry first. */
@@ -70,7 +70,7 @@ export class FileBin {
 
   /** Moves entries of the bin back. */
   async restore({ paths }: Paths): Promise<readonly Moved[]> {
-    return eachOf(paths, 'restore', takeBack)
+    return forEachPath(paths, 'restore', takeBack)
   }
 
   /** Moves what is at a path to the bin, and then calls `put`. If that fails, the old entry comes back. */
@@ -86,7 +86,7 @@ export class FileBin {
 
   /** Deletes entries of the bin for good. */
   async erase({ paths }: Paths): Promise<readonly Moved[]> {
-    return eachOf(paths, 'remove', async (path) => {
+    return forEachPath(paths, 'remove', async (path) => {
       const { info, shared } = await infoOf(path)
       if (await exists(path)) await about(path, 'remove', () => within(shared, path, removeTree))
       await unlink(onDisk(info)).catch(() => undefined)
@@ -292,7 +292,7 @@ async function entriesOf(bin: Bytes): Promise<readonly BinEntry[]> {
 }
 
 /** Runs an action for each path, and reports each problem instead of stopping at the first one. */
-export async function eachOf(
+export async function forEachPath(
   paths: readonly string[],
   verb: Verb,
   action: (path: Bytes, addNote: (note: string | undefined) => void) => Promise<Bytes | null>,

@@ -2,7 +2,7 @@ import { rename, stat } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { AtelierError } from '../errors.ts'
 import { programWorkingIn, writtenFiles } from '../system/linux/written-files.ts'
-import { eachOf, type FileBin } from './bin.ts'
+import { forEachPath, type FileBin } from './bin.ts'
 import { exists, moveTo, OtherFileSystem, renameTo } from './changes.ts'
 import { TreeCopy } from './copy-tree.ts'
 import { crossingOf, destination, freePath, locate, targetOf } from './destination.ts'
@@ -38,7 +38,7 @@ export class Relocations {
   /** Moves files, folders or links into a folder, also on another file system. */
   async move({ paths, ifExists, ...ask }: Relocation): Promise<readonly Moved[]> {
     const folder = await destination(readPath(ask.folder))
-    return eachOf(paths, 'move', async (from, addNote) => {
+    return forEachPath(paths, 'move', async (from, addNote) => {
       const { own, isThere } = await locate(from, folder)
       if (isThere) return from
       const target = await targetOf(own, folder, ifExists)
@@ -59,7 +59,7 @@ export class Relocations {
   /** Copies files, folders or links into a folder. A copy beside its original gets a number. */
   async copy({ paths, ifExists, ...ask }: Relocation): Promise<readonly Moved[]> {
     const folder = await destination(readPath(ask.folder))
-    return eachOf(paths, 'copy', async (from) => {
+    return forEachPath(paths, 'copy', async (from) => {
       const { own, isThere } = await locate(from, folder)
       const target = await targetOf(own, folder, isThere ? 'keepBoth' : ifExists)
       await this.#copy({ from, own, target, ifExists, ...(await crossingOf(own, folder)) })

@@ -7,7 +7,7 @@ const EVERY_MS = 1000
 export class IdeWatch {
   readonly #ides: { list(): Promise<readonly IdeStatus[]> }
   readonly #listeners = new Set<(items: readonly IdeStatus[]) => void>()
-  #known: readonly IdeStatus[] | undefined
+  #statuses: readonly IdeStatus[] | undefined
   #isLooking = false
 
   constructor({ ides }: { ides: { list(): Promise<readonly IdeStatus[]> } }) {
@@ -22,12 +22,12 @@ export class IdeWatch {
   }
 
   async #look(): Promise<void> {
-    const items = await this.#ides.list().catch(() => this.#known ?? [])
-    if (this.#known !== undefined && !isDeepStrictEqual(items, this.#known)) {
+    const items = await this.#ides.list().catch(() => this.#statuses ?? [])
+    if (this.#statuses !== undefined && !isDeepStrictEqual(items, this.#statuses)) {
       for (const listener of this.#listeners) listener(items)
     }
     this.#isLooking = this.#listeners.size > 0
-    this.#known = this.#isLooking ? items : undefined
+    this.#statuses = this.#isLooking ? items : undefined
     if (this.#isLooking) this.#lookSoon()
   }
 

@@ -22,7 +22,7 @@ export interface JobRetention {
   /** Deletes the submitted texts that no job names. */
   removeTexts(): Promise<void>
   /** Returns which of these jobs exist. */
-  known(ids: readonly string[]): Promise<ReadonlySet<string>>
+  existingIds(ids: readonly string[]): Promise<ReadonlySet<string>>
 }
 
 export const RETENTION_BATCH = 200

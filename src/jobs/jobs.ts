@@ -84,7 +84,7 @@ export class Jobs {
     const { job, maxUnfinished } = await this.prepare(user, request, from, 'user')
     const inserted = await this.#deps.placement.place(jobPlacementRequest(job), async (node) => {
       const placed = { ...job, node }
-      return this.#known(
+      return this.#cacheRow(
         once === undefined
           ? await this.#deps.store.insert(placed, maxUnfinished)
           : await this.#deps.store.insertOnce(placed, once, maxUnfinished),
@@ -154,7 +154,7 @@ export class Jobs {
       const job = await this.getJob(user, id)
       const changes = stopChanges(job, force, by)
       if (changes === undefined) return job
-      const changed = this.#known(await this.#deps.store.update(id, job.version, changes))
+      const changed = this.#cacheRow(await this.#deps.store.update(id, job.version, changes))
       if (changed !== undefined) {
         this.#deps.reconcile()
         return changed
@@ -193,7 +193,7 @@ export class Jobs {
     const earlier = await this.#deps.store.submittedWith(user, once.key)
     if (earlier === undefined) return undefined
     if (earlier.fingerprint !== once.fingerprint) throw new AtelierError('IDEMPOTENCY_KEY_REUSED')
-    this.#known(earlier.job)
+    this.#cacheRow(earlier.job)
     this.#deps.reconcile()
     return earlier.job
   }
@@ -207,7 +207,7 @@ export class Jobs {
     throw new AtelierError('CLUSTER_UNKNOWN', message)
   }
 
-  #known(row: WorkbenchJob | undefined): WorkbenchJob | undefined {
+  #cacheRow(row: WorkbenchJob | undefined): WorkbenchJob | undefined {
     if (row !== undefined) this.#deps.unfinished.apply([row])
     return row
   }

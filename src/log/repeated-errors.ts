@@ -19,7 +19,7 @@ const explained = new WeakSet<object>()
  */
 export class RepeatedErrors {
   readonly #now: () => number
-  readonly #known = new Map<string, { loggedAt: number; seenAt: number }>()
+  readonly #cache = new Map<string, { loggedAt: number; seenAt: number }>()
 
   /** `now` returns the monotonic time in ms. */
   constructor({ now = () => performance.now() }: { readonly now?: () => number } = {}) {
@@ -38,14 +38,14 @@ export class RepeatedErrors {
     if (values.some((value) => value instanceof Error && explained.has(value))) return true
     const now = this.#now()
     const key = [text, ...values].map(String).join('\n')
-    const known = this.#known.get(key)
+    const known = this.#cache.get(key)
     const isRepeated =
       known !== undefined && now - known.seenAt < OVER_MS && now - known.loggedAt < REMIND_MS
     // The map keeps the order of insertion, so the first key is the one not seen for longest.
-    this.#known.delete(key)
-    this.#known.set(key, { loggedAt: isRepeated ? known.loggedAt : now, seenAt: now })
-    const [oldest = key] = this.#known.keys()
-    if (this.#known.size > MAX_ENTRIES) this.#known.delete(oldest)
+    this.#cache.delete(key)
+    this.#cache.set(key, { loggedAt: isRepeated ? known.loggedAt : now, seenAt: now })
+    const [oldest = key] = this.#cache.keys()
+    if (this.#cache.size > MAX_ENTRIES) this.#cache.delete(oldest)
     return isRepeated
   }
 }

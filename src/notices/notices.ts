@@ -16,8 +16,8 @@ const READ_AGAIN_MS = 30_000
 export class Notices extends EventEmitter<{ changed: [] }> {
   readonly #deps
   readonly #now: () => number
-  #known: readonly Notice[] = []
-  #shown = ''
+  #notices: readonly Notice[] = []
+  #visibleKey = ''
   #readAt = -Infinity
   #reading: Promise<void> | undefined
   #again = false
@@ -36,9 +36,9 @@ export class Notices extends EventEmitter<{ changed: [] }> {
   }
 
   /** Returns the notices that are visible now, highest severity first. */
-  shown(): readonly Notice[] {
+  visible(): readonly Notice[] {
     const now = this.#now()
-    const stored = this.#known.filter((notice) => isShown(notice, now))
+    const stored = this.#notices.filter((notice) => isShown(notice, now))
     return inOrder([...stored, ...(this.#deps.automatic?.() ?? [])])
   }
 
@@ -107,18 +107,18 @@ export class Notices extends EventEmitter<{ changed: [] }> {
   async #readNow(): Promise<void> {
     do {
       this.#again = false
-      this.#known = await this.#deps.store.current()
+      this.#notices = await this.#deps.store.current()
       this.#readAt = performance.now()
     } while (this.#again)
     this.#notify()
   }
 
   #notify(): void {
-    const shown = this.shown()
+    const shown = this.visible()
       .map(({ id, version }) => `${id}.${version}`)
       .join()
-    if (shown === this.#shown) return
-    this.#shown = shown
+    if (shown === this.#visibleKey) return
+    this.#visibleKey = shown
     this.emit('changed')
   }
 }

@@ -20,7 +20,7 @@ export class SessionRows {
   }
 
   /** Updates the cache with a written row, if there is one. */
-  known(row: Session | undefined): Session | undefined {
+  cacheRow(row: Session | undefined): Session | undefined {
     if (row !== undefined) this.#deps.sessionCache.apply([row])
     return row
   }
@@ -48,7 +48,7 @@ export class SessionRows {
       const wanted = changes(session)
       const changed =
         wanted &&
-        this.known(await this.#deps.store.update(session.id, session.version, wanted, origin))
+        this.cacheRow(await this.#deps.store.update(session.id, session.version, wanted, origin))
       if (changed !== undefined) return changed
       await this.readAgain(session.id)
       // Only the table can confirm that nothing needs to change, because the cache may have missed a restart.

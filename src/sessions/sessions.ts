@@ -132,7 +132,7 @@ export class Sessions {
     const { most, ...granted } = await grantRun(this.#deps, user, wanted, app)
     const insert = async (node: string) => {
       const session = { id, ...rest, ...granted, node, evenIfDrained: named !== null }
-      return this.#rows.known(await this.#once.insert(session, most, once))
+      return this.#rows.cacheRow(await this.#once.insert(session, most, once))
     }
     const inserted = await (named === null
       ? this.#deps.placement.place({ user, seed: id, work: granted }, insert)
@@ -295,7 +295,9 @@ export class Sessions {
         ...(isLost && { last: session.node }),
       }
       const restarted = await this.#deps.placement.place(request, async (node) =>
-        this.#rows.known(await this.#deps.store.restart(id, session.version, node, grant, origin)),
+        this.#rows.cacheRow(
+          await this.#deps.store.restart(id, session.version, node, grant, origin),
+        ),
       )
       if (restarted !== undefined) {
         this.#deps.reconcile(id)

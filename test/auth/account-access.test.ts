@@ -208,11 +208,11 @@ t.test('keeps known users during an outage for a limited time, also after a relo
 
 t.test('a sign-in sees a change of the account at once', async (t) => {
   const world = new World()
-  t.equal(world.cache.found('ann'), undefined)
+  t.equal(world.cache.cachedAccount('ann'), undefined)
   await world.cache.of('ann')
   world.accounts.set('ann', { uid: 1001, groups: ['wheel'] })
   t.match(await world.cache.lookUpNow('ann'), { role: 'administrator' })
-  t.equal(world.cache.found('ann')?.uid, 1001)
+  t.equal(world.cache.cachedAccount('ann')?.uid, 1001)
 })
 
 t.test('a known user waits only 2 s for a name service that hangs', async (t) => {
@@ -271,7 +271,7 @@ t.test('caches many users, but not without a limit', async (t) => {
   for (const user of ['ann', 'bob', 'ann']) await world.cache.of(user)
   t.equal(world.lookUps, 2)
   for (let count = 3; count <= 10_001; count++) await world.cache.of(`guess-${count}`)
-  t.equal(world.cache.found('ann'), undefined)
+  t.equal(world.cache.cachedAccount('ann'), undefined)
 })
 
 /** Returns a cache with these keys of `[auth]`, and a function that reloads them. */

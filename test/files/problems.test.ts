@@ -1,6 +1,6 @@
 import { geteuid } from 'node:process'
 import t from 'tap'
-import { eachOf, FileBin } from '../../src/files/bin.ts'
+import { forEachPath, FileBin } from '../../src/files/bin.ts'
 import { createFolder } from '../../src/files/changes.ts'
 import { openContent } from '../../src/files/file-content.ts'
 import { FolderListing } from '../../src/files/folder-listing.ts'
@@ -52,7 +52,9 @@ t.test('a refusal names the operation that lacks the permission', async (t) => {
 })
 
 t.test('an unexpected error with one of several files names that file', async (t) => {
-  const [result] = await eachOf(['/data/a'], 'copy', () => Promise.reject(systemError('EACCES')))
+  const [result] = await forEachPath(['/data/a'], 'copy', () =>
+    Promise.reject(systemError('EACCES')),
+  )
   t.equal(result?.problem, 'You are not allowed to copy /data/a.')
 })
 

@@ -15,7 +15,7 @@ import { queryFlag } from '../request-fields.ts'
 export interface NoticeDeps {
   readonly notices: Pick<
     Notices,
-    'shown' | 'listNotices' | 'createNotice' | 'changeNotice' | 'removeNotice' | 'on' | 'off'
+    'visible' | 'listNotices' | 'createNotice' | 'changeNotice' | 'removeNotice' | 'on' | 'off'
   >
 }
 
@@ -71,7 +71,7 @@ const deleteNotice = {
 export function noticeRoutes(api: Api, { notices }: NoticeDeps): void {
   api.add('read', listNotices, async (request) => {
     if (request.query.all === 'true') requireAdministrator(request)
-    const found = request.query.all === 'true' ? await notices.listNotices() : notices.shown()
+    const found = request.query.all === 'true' ? await notices.listNotices() : notices.visible()
     return { status: 200, body: { items: found.map(noticeJson) } }
   })
 

@@ -20,7 +20,7 @@ export class Projects {
   readonly #deps
   readonly #script: string
   readonly #now: () => number
-  readonly #known = new Map<
+  readonly #cache = new Map<
     string,
     { readonly until: number; readonly found: Promise<FoundProjects> }
   >()
@@ -43,18 +43,18 @@ export class Projects {
    * LAUNCHER_UNAVAILABLE.
    */
   async list(user: string): Promise<FoundProjects> {
-    const known = this.#known.get(user)
+    const known = this.#cache.get(user)
     if (known !== undefined && this.#now() < known.until) return known.found
     const found = this.#look(user)
     // Run one search at a time; simultaneous callers share its result.
-    this.#known.set(user, { until: Infinity, found })
+    this.#cache.set(user, { until: Infinity, found })
     try {
       const { complete, unsavedNotebooks } = await found
       // The user is about to decide about these notebooks, and must not be asked again afterwards.
       const freshMs = unsavedNotebooks.length > 0 ? 0 : FRESH_MS
-      this.#known.set(user, { until: this.#now() + (complete ? freshMs : REST_MS), found })
+      this.#cache.set(user, { until: this.#now() + (complete ? freshMs : REST_MS), found })
     } catch (error) {
-      this.#known.delete(user)
+      this.#cache.delete(user)
       throw error
     }
     return found

@@ -2,7 +2,7 @@
 export class KnownMetadata<Metadata> {
   readonly #read: (place: string) => Promise<Metadata>
   /** `readAt` is in ms of the monotonic clock, and Infinity until the provider responds. */
-  #known: { place: string; readAt: number; metadata: Promise<Metadata> } | undefined
+  #cache: { place: string; readAt: number; metadata: Promise<Metadata> } | undefined
 
   constructor(read: (place: string) => Promise<Metadata>) {
     this.#read = read
@@ -10,16 +10,16 @@ export class KnownMetadata<Metadata> {
 
   /** Returns the metadata at this place, at most `age` ms old. */
   async at(place: string, age: number): Promise<Metadata> {
-    const known = this.#known
+    const known = this.#cache
     if (known?.place === place && performance.now() - known.readAt < age) return known.metadata
     const asked = { place, readAt: Infinity, metadata: this.#read(place) }
-    this.#known = asked
+    this.#cache = asked
     try {
       const metadata = await asked.metadata
       asked.readAt = performance.now()
       return metadata
     } catch (error) {
-      this.#known = undefined
+      this.#cache = undefined
       throw error
     }
   }

@@ -16,7 +16,7 @@ export interface ProviderLogout {
 
 /** Verifies logout tokens (OpenID Connect Back-Channel Logout 1.0, 2.6). Any client can send one, so the keys are cached. */
 export class LogoutTokens {
-  #known: { readonly uri: string; readonly keys: ReturnType<typeof createRemoteJWKSet> } | undefined
+  #cache: { readonly uri: string; readonly keys: ReturnType<typeof createRemoteJWKSet> } | undefined
 
   /** Throws BAD_REQUEST for an invalid token, and other errors if the provider's keys cannot be read. */
   async read(
@@ -24,14 +24,14 @@ export class LogoutTokens {
     { issuer, jwks_uri: uri = '' }: ServerMetadata,
     expected: { readonly audience: string; readonly clockTolerance: number },
   ): Promise<ProviderLogout> {
-    if (this.#known?.uri !== uri) {
+    if (this.#cache?.uri !== uri) {
       const keys = createRemoteJWKSet(new URL(uri), {
         [customFetch]: (url, init) => fetchFromProvider(url, init as never),
       })
-      this.#known = { uri, keys }
+      this.#cache = { uri, keys }
     }
     const options = { ...expected, issuer, maxTokenAge: MAX_AGE }
-    const { payload } = await jwtVerify(token, this.#known.keys, options).catch(
+    const { payload } = await jwtVerify(token, this.#cache.keys, options).catch(
       (error: unknown) => {
         const isInvalid = error instanceof errors.JOSEError && error.code !== 'ERR_JWKS_TIMEOUT'
         throw isInvalid ? invalid(error.message) : error

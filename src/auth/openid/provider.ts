@@ -57,7 +57,7 @@ export type Provider = Pick<OpenIdProvider, keyof OpenIdProvider>
 export class OpenIdProvider {
   readonly #live: Pick<LiveConfig, 'config'>
   readonly #logoutTokens = new LogoutTokens()
-  readonly #known = new KnownMetadata(discover)
+  readonly #cache = new KnownMetadata(discover)
 
   constructor({ live }: { readonly live: Pick<LiveConfig, 'config'> }) {
     this.#live = live
@@ -235,7 +235,7 @@ export class OpenIdProvider {
 
   /** Returns the provider's metadata, at most `age` ms old. */
   async #metadata(age: number): Promise<ServerMetadata> {
-    return this.#known.at(this.#live.config.auth.openid_issuer ?? '', age)
+    return this.#cache.at(this.#live.config.auth.openid_issuer ?? '', age)
   }
 }
 

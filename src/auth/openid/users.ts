@@ -19,7 +19,7 @@ export interface IdentityStore {
  */
 export class ProviderUsers {
   readonly #store: IdentityStore
-  readonly #known = new Map<string, Identity>()
+  readonly #cache = new Map<string, Identity>()
   #readAt = -Infinity
   #reading: Promise<void> | undefined
 
@@ -30,19 +30,19 @@ export class ProviderUsers {
   /** Stores an identity, so that every node knows it. Throws DATABASE_UNAVAILABLE. */
   async save(identity: Identity): Promise<void> {
     await this.#store.save(identity)
-    this.#known.set(identity.user, identity)
+    this.#cache.set(identity.user, identity)
   }
 
   /** Returns the identity of a user. Throws DATABASE_UNAVAILABLE for an unknown user during an outage. */
   async find(user: string): Promise<Identity | undefined> {
     try {
       // An unknown user may have signed in at another node just now.
-      const isFresh = performance.now() - this.#readAt < FRESH_MS && this.#known.has(user)
+      const isFresh = performance.now() - this.#readAt < FRESH_MS && this.#cache.has(user)
       if (!isFresh) await this.refresh()
     } catch (error) {
-      if (!this.#known.has(user)) throw error
+      if (!this.#cache.has(user)) throw error
     }
-    return this.#known.get(user)
+    return this.#cache.get(user)
   }
 
   /** Reads the identities that are new since the last time. Throws DATABASE_UNAVAILABLE. */
@@ -55,7 +55,7 @@ export class ProviderUsers {
     const now = performance.now()
     const since = (now - this.#readAt) / 1000 + MARGIN_SECONDS
     const found = await this.#store.list(Number.isFinite(since) ? since : undefined)
-    for (const identity of found) this.#known.set(identity.user, identity)
+    for (const identity of found) this.#cache.set(identity.user, identity)
     this.#readAt = now
   }
 }

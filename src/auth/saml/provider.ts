@@ -22,7 +22,7 @@ export interface SamlProviderDeps {
  */
 export class SamlProvider {
   readonly #deps: SamlProviderDeps
-  readonly #known = new KnownMetadata(readMetadata)
+  readonly #cache = new KnownMetadata(readMetadata)
 
   constructor(deps: SamlProviderDeps) {
     this.#deps = deps
@@ -99,6 +99,6 @@ export class SamlProvider {
 
   /** Returns the provider's metadata, at most `age` ms old. */
   async #metadata(age: number): Promise<ProviderMetadata> {
-    return this.#known.at(metadataSource(this.#deps.live.config.auth), age)
+    return this.#cache.at(metadataSource(this.#deps.live.config.auth), age)
   }
 }

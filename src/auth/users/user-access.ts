@@ -22,7 +22,7 @@ import {
 export type UserAdmission = AccountAdmission & { readonly obstacle?: Obstacle }
 
 interface UserAccessDeps {
-  readonly accounts: Pick<AccountCache, 'of' | 'check' | 'lookUpNow' | 'found'>
+  readonly accounts: Pick<AccountCache, 'of' | 'check' | 'lookUpNow' | 'cachedAccount'>
   readonly users: KnownUsers
   /** Asks the sources of accounts, without a cache. Undefined if the sign-in method has a single user. */
   readonly findAccount:
@@ -65,7 +65,7 @@ export class UserAccess implements Task {
     const { accounts, users } = this.#deps
     const standing = await accounts[how](name)
     const user = users.get(name)
-    const uid = accounts.found(name)?.uid
+    const uid = accounts.cachedAccount(name)?.uid
     const obstacle =
       (user && obstacleOf(user, { uid, ...this.#durations(), now: Date.now() })) ??
       (this.#isOther(name, uid) ? 'other-account' : undefined)
@@ -85,7 +85,7 @@ export class UserAccess implements Task {
   signedIn(name: string, method: string | undefined): void {
     if (name === OPERATOR) return
     const { accounts, users } = this.#deps
-    users.noteUse(name, { uid: accounts.found(name)?.uid ?? null, signedInBy: method })
+    users.noteUse(name, { uid: accounts.cachedAccount(name)?.uid ?? null, signedInBy: method })
   }
 
   /** Returns when the user's access ends without a new sign-in; null if it does not end, or while renewals work. */
@@ -145,7 +145,7 @@ export class UserAccess implements Task {
     if (!standing.admitted || !isOpen) return standing
     // The cached account may be the one from which an administrator has just released the name.
     const fresh = await this.judge(name, 'lookUpNow')
-    if (fresh.admitted) users.noteUse(name, { uid: accounts.found(name)?.uid ?? null })
+    if (fresh.admitted) users.noteUse(name, { uid: accounts.cachedAccount(name)?.uid ?? null })
     return fresh
   }
 

@@ -7,13 +7,13 @@ const MAX_LINE_LENGTH = 1000
 
 /** Finds the warnings in output that arrives in pieces. */
 export class WarningScanner {
-  readonly #found = new Set<string>()
+  readonly #warnings = new Set<string>()
   /** The beginning of each stream's unfinished line. */
   readonly #unfinished = new Map<string, string>()
 
   /** Each different warning so far, up to a limit. */
   get warnings(): readonly string[] {
-    return [...this.#found]
+    return [...this.#warnings]
   }
 
   /** Prepares for streams that begin again. */
@@ -28,8 +28,8 @@ export class WarningScanner {
     this.#unfinished.set(stream, text.slice(end, end + MAX_LINE_LENGTH))
     if (!text.includes(MARK)) return
     for (const line of text.slice(0, end).split('\n')) {
-      if (!line.startsWith(MARK) || this.#found.size === MAX_WARNINGS) continue
-      this.#found.add(
+      if (!line.startsWith(MARK) || this.#warnings.size === MAX_WARNINGS) continue
+      this.#warnings.add(
         line
           .slice(MARK.length, MAX_LINE_LENGTH)
           .replaceAll(/[\p{Cc}\p{Cs}]/gu, ' ')

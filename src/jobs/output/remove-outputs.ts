@@ -73,7 +73,7 @@ export class RemoveOutputs implements Task {
     let removed = 0
     for await (const ids of this.#deps.directories.ids()) {
       if (signal.aborted) break
-      const known = await this.#deps.retention.known(ids)
+      const known = await this.#deps.retention.existingIds(ids)
       for (const id of ids) {
         if (known.has(id) || !(await this.#deps.directories.isOlder(id, keptFor))) continue
         if (await this.#removeDirectory(id)) removed++

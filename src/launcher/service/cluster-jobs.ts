@@ -223,7 +223,7 @@ const MAX_CACHED_JOBS = 20_000
  */
 class JobGuard {
   readonly #log: ClusterLog
-  readonly #known = new Map<string, Known>()
+  readonly #cache = new Map<string, Known>()
 
   constructor({ log }: { log: ClusterLog }) {
     this.#log = log
@@ -231,7 +231,7 @@ class JobGuard {
 
   /** Forgets all jobs. */
   reset(): void {
-    this.#known.clear()
+    this.#cache.clear()
   }
 
   /** Returns the valid jobs, without duplicates, with corrected final states. */
@@ -251,7 +251,7 @@ class JobGuard {
 
   /** Returns the job with its correct final state, or undefined if its owner has changed. */
   check(job: Job): Job | undefined {
-    const known = this.#known.get(job.id)
+    const known = this.#cache.get(job.id)
     const isAnother = known?.submissionTime !== job.submissionTime
     if (known === undefined || (isAnother && (known.end || known.user === job.user))) {
       this.#remember(job)
@@ -276,9 +276,9 @@ class JobGuard {
     const end = isFinalStatus(status)
       ? { status, statusMessage, exitCode, lastUpdateTime }
       : undefined
-    this.#known.delete(id)
-    this.#known.set(id, { user, submissionTime, end })
-    const [oldest] = this.#known.keys()
-    if (this.#known.size > MAX_CACHED_JOBS && oldest !== undefined) this.#known.delete(oldest)
+    this.#cache.delete(id)
+    this.#cache.set(id, { user, submissionTime, end })
+    const [oldest] = this.#cache.keys()
+    if (this.#cache.size > MAX_CACHED_JOBS && oldest !== undefined) this.#cache.delete(oldest)
   }
 }

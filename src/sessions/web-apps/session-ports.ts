@@ -56,7 +56,7 @@ export class SessionPorts {
    */
   async find(session: PortOwner, port: number): Promise<readonly JobPort[]> {
     const calledAt = performance.now()
-    const seen = this.#known(session)
+    const seen = this.#cache(session)
     const age = seen === undefined ? Infinity : calledAt - seen.at
     const known = seen === undefined ? [] : at(seen.ports, port)
     if (known.length > 0) {
@@ -67,7 +67,7 @@ export class SessionPorts {
     // The app may have started since the last check, so check again before refusing, but not too
     // often.
     if (age < APART_MS) await delay(APART_MS - age)
-    const later = this.#known(session)
+    const later = this.#cache(session)
     const isLater = later !== undefined && later.at > calledAt
     const found = at(isLater ? later.ports : await this.list(session), port)
     if (found.length === 0) throw portNotServed(port)
@@ -86,7 +86,7 @@ export class SessionPorts {
     this.#seen.delete(id)
   }
 
-  #known(session: PortOwner): Seen | undefined {
+  #cache(session: PortOwner): Seen | undefined {
     const seen = this.#seen.get(session.id)
     return seen?.jobId === session.jobId ? seen : undefined
   }

@@ -14,7 +14,7 @@ export interface Space {
 export class FreeSpace {
   readonly #folders: Readonly<Record<string, string>>
   readonly #looking = new Set<string>()
-  readonly #known = new Map<string, Space>()
+  readonly #cache = new Map<string, Space>()
 
   /** Takes the folders by name. */
   constructor(folders: Readonly<Record<string, string>>) {
@@ -23,7 +23,7 @@ export class FreeSpace {
 
   /** Returns the last results by name, without file systems that hang, and starts new measurements for the next call. */
   look(): ReadonlyMap<string, Space> {
-    const known = new Map([...this.#known].filter(([name]) => !this.#looking.has(name)))
+    const known = new Map([...this.#cache].filter(([name]) => !this.#looking.has(name)))
     for (const [name, folder] of Object.entries(this.#folders)) void this.#lookAt(name, folder)
     return known
   }
@@ -33,9 +33,9 @@ export class FreeSpace {
     this.#looking.add(name)
     try {
       const { bsize, blocks, bavail } = await statfs(folder)
-      this.#known.set(name, { size: blocks * bsize, free: bavail * bsize })
+      this.#cache.set(name, { size: blocks * bsize, free: bavail * bsize })
     } catch {
-      this.#known.delete(name)
+      this.#cache.delete(name)
     } finally {
       this.#looking.delete(name)
     }

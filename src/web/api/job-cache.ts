@@ -24,7 +24,7 @@ export class JobCache {
 
   /** Stores a job unless a newer version is known. If its state has changed, reads all lists again. */
   async apply(job: JobView): Promise<void> {
-    const changed = this.known(job.id)?.state !== job.state
+    const changed = this.latest(job.id)?.state !== job.state
     this.#queries.setQueryData<JobView>(JOB_KEYS.job(job.id), (known) => newerOf(known, job))
     for (const [queryKey, list] of this.#lists()) {
       if (list === undefined || !pagesHave(list.pages, job.id)) continue
@@ -38,7 +38,7 @@ export class JobCache {
   }
 
   /** Returns the newest known version of a job. */
-  known(id: string): JobView | undefined {
+  latest(id: string): JobView | undefined {
     const views = this.#lists().flatMap(([, list]) => list?.pages.flatMap(({ items }) => items))
     const found = views.find((job) => job?.id === id)
     const own = this.#queries.getQueryData<JobView>(JOB_KEYS.job(id))

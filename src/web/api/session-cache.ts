@@ -44,7 +44,7 @@ export class SessionCache {
   }
 
   /** Returns the newest known version of a session. */
-  known(id: string): SessionView | undefined {
+  latest(id: string): SessionView | undefined {
     const list = this.#queries.getQueryData<readonly SessionView[]>(KEYS.sessions)
     return (
       list?.find((session) => session.id === id) ?? this.#queries.getQueryData(KEYS.session(id))

@@ -110,7 +110,7 @@ function useSessionBulk(): Bulk<SessionView, BulkAction> {
     isMeant,
     computes: (session) => (isComputing(session) ? session.cpuPercent : null),
     Details: RiskDetails,
-    latest: (session) => cache.known(session.id) ?? session,
+    latest: (session) => cache.latest(session.id) ?? session,
     act: async (action, { id }) => {
       const path = `/sessions/${id}${action === 'force' ? '?force=true' : ''}`
       const answer = await api.request<SessionView | null>('DELETE', path)

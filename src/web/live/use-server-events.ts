@@ -56,7 +56,7 @@ export function useServerEvents(): { readonly lost: boolean; readonly retry: () 
       events: {
         session: (data) => {
           const session = data as SessionView
-          const news = newsOf(cache.known(session.id), session)
+          const news = newsOf(cache.latest(session.id), session)
           void cache.apply(session)
           if (news !== null && settings.current().notify && document.hidden) {
             notifyByBrowser({ ...news, tag: session.id })
@@ -65,7 +65,7 @@ export function useServerEvents(): { readonly lost: boolean; readonly retry: () 
         job: (data) => {
           const job = data as JobView
           const news = jobNewsOf(
-            reported.get(job.id) ?? unfinished(jobs.known(job.id)),
+            reported.get(job.id) ?? unfinished(jobs.latest(job.id)),
             job,
             clock.now(),
           )

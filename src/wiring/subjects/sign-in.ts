@@ -208,7 +208,7 @@ function identifyUsers(opened: OpenedNode, deps: SignInDeps) {
     if (before?.uid != null && uid !== before.uid) deps.onUnbound(name)
     const isOutdated = uid !== before?.uid || Number(signedInAt) !== Number(before.signedInAt)
     // The node at which the user has signed in knows a newer account and newer groups.
-    const isInUse = cache.found(name) !== undefined || (hasProvider && before !== undefined)
+    const isInUse = cache.cachedAccount(name) !== undefined || (hasProvider && before !== undefined)
     if (isOutdated && isInUse) await lookUpAgain(name)
     await signIns.closeRefused(name)
   }

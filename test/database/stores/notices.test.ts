@@ -59,7 +59,7 @@ t.test('each node reports when a notice changes, begins or ends', async (t) => {
   })
   await until(() => listening)
   const { id } = await here.createNotice('root', notice)
-  t.match(here.shown(), strictly([{ id }]))
+  t.match(here.visible(), strictly([{ id }]))
   await until(() => told === 1)
   const soon = new Date(now + 3_600_000)
   await here.createNotice('root', {
@@ -71,7 +71,7 @@ t.test('each node reports when a notice changes, begins or ends', async (t) => {
   })
   await until(async () => (await there.listNotices()).length === 2)
   await there.look()
-  t.match(there.shown(), strictly([{ id }]))
+  t.match(there.visible(), strictly([{ id }]))
   now += 3_700_000
   await until(async () => {
     there.resync()
@@ -79,7 +79,7 @@ t.test('each node reports when a notice changes, begins or ends', async (t) => {
     return told === 2
   })
   t.match(
-    there.shown().map(({ text }) => text),
+    there.visible().map(({ text }) => text),
     strictly(['Soon.', 'Maintenance on Friday.']),
     'the most severe first',
   )
@@ -88,10 +88,10 @@ t.test('each node reports when a notice changes, begins or ends', async (t) => {
   t.equal(told, 3)
   await here.changeNotice(id, { text: 'Changed.' })
   await until(() => told === 4)
-  t.match(there.shown(), strictly([{ text: 'Changed.', version: 2 }]))
+  t.match(there.visible(), strictly([{ text: 'Changed.', version: 2 }]))
   await here.removeNotice(id)
   await until(() => told === 5)
-  t.strictSame(there.shown(), [])
+  t.strictSame(there.visible(), [])
 })
 
 t.test('rejects invalid times and unknown notices', async (t) => {

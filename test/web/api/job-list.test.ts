@@ -41,7 +41,7 @@ t.test('an update of a job reaches its page and all lists', async (t) => {
   queries.setQueryData(JOB_KEYS.list('state=Running'), list)
   const ended = jobView({ version: 2, state: 'Finished' })
   await cache.apply(ended)
-  t.strictSame(cache.known('job1'), ended)
+  t.strictSame(cache.latest('job1'), ended)
   t.strictSame(queries.getQueryData(JOB_KEYS.job('job1')), ended)
   t.match(
     queries.getQueryData(JOB_KEYS.list('state=Running')),
@@ -55,6 +55,6 @@ t.test('an update of a job reaches its page and all lists', async (t) => {
     'the list is reloaded, because its filter may now exclude the job',
   )
   await cache.apply(jobView({ version: 1 }))
-  t.strictSame(cache.known('job1'), ended)
-  t.equal(cache.known('other'), undefined)
+  t.strictSame(cache.latest('job1'), ended)
+  t.equal(cache.latest('other'), undefined)
 })

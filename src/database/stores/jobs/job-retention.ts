@@ -41,7 +41,7 @@ export class PostgresJobRetention extends PostgresStore implements JobRetention 
   }
 
   /** Uses a single statement. */
-  async known(ids: readonly string[]): Promise<ReadonlySet<string>> {
+  async existingIds(ids: readonly string[]): Promise<ReadonlySet<string>> {
     const rows = await this.database.query<{ readonly id: string }>(
       'select id from atelier.jobs where id = any($1)',
       [ids.map(storableText)],

@@ -26,7 +26,7 @@ interface HintDeps extends AppEndpoints {
 /** Names probable mistakes in the table of a web app, each once, from what the running app does. */
 export class Hints {
   readonly #deps: HintDeps
-  readonly #given = new Set<string>()
+  readonly #printed = new Set<string>()
   #lookedAt = performance.now()
 
   constructor(deps: HintDeps) {
@@ -87,8 +87,8 @@ export class Hints {
   }
 
   #give(text: string, mark = HINT_MARK): void {
-    if (!this.#given.has(text)) this.#deps.log(mark + text)
-    this.#given.add(text)
+    if (!this.#printed.has(text)) this.#deps.log(mark + text)
+    this.#printed.add(text)
   }
 }
 

@@ -17,7 +17,7 @@ interface OffersDeps {
 /** Finds out what users can choose in the cluster. */
 export class Offers {
   readonly #deps: OffersDeps
-  #known: { readonly at: number; readonly limits: TimeLimits } | undefined
+  #cache: { readonly at: number; readonly limits: TimeLimits } | undefined
 
   constructor(deps: OffersDeps) {
     this.#deps = deps
@@ -26,9 +26,9 @@ export class Offers {
   /** Returns the queues with their time limits. Throws if Grid Engine does not answer. */
   async timeLimits(): Promise<TimeLimits> {
     const at = performance.now()
-    if (this.#known !== undefined && at - this.#known.at < KEEP_MS) return this.#known.limits
+    if (this.#cache !== undefined && at - this.#cache.at < KEEP_MS) return this.#cache.limits
     const limits = parseTimeLimits(await this.#deps.commands.query(['qconf', '-sq', '*']))
-    this.#known = { at, limits }
+    this.#cache = { at, limits }
     return limits
   }
 

@@ -37,7 +37,7 @@ interface Known {
 export class ProcessTable {
   readonly #source: ProcessSource
   readonly #now: () => number
-  #known = new Map<number, Known>()
+  #cache = new Map<number, Known>()
   #relatives: Relatives | undefined
   #listedAt = -Infinity
   #scannedAt = -Infinity
@@ -78,14 +78,14 @@ export class ProcessTable {
     const now = this.#now()
     const known = new Map<number, Known>()
     for (const pid of pids) {
-      const before = this.#known.get(pid)
+      const before = this.#cache.get(pid)
       // A process whose parent has exited has a new one.
       const parent = before?.process.parent ?? 0
       const isKept = !isScan && before?.isYoung === false && (parent === 0 || pids.has(parent))
       const entry = isKept ? before : this.#readAgain(pid, before, now)
       if (entry !== undefined) known.set(pid, entry)
     }
-    this.#known = known
+    this.#cache = known
     this.#relatives = undefined
     // The time after reading, so that a slow result is also used.
     this.#listedAt = this.#now()
@@ -106,14 +106,14 @@ export class ProcessTable {
 
   /** Returns all known processes that may belong to a job, with its leader. */
   #around({ id, leader, confined }: JobMarks): Process[] {
-    const { byJob, bySession, byParent } = (this.#relatives ??= relativesOf(this.#known.values()))
+    const { byJob, bySession, byParent } = (this.#relatives ??= relativesOf(this.#cache.values()))
     const pids = new Set([...confined, ...(byJob.get(id) ?? [])])
     if (leader !== null) {
       for (const pid of [leader.pid, ...(bySession.get(leader.pid) ?? [])]) pids.add(pid)
     }
     // The loop also visits the pids that it adds.
     for (const pid of pids) for (const child of byParent.get(pid) ?? []) pids.add(child)
-    return [...pids].flatMap((pid) => this.#known.get(pid)?.process ?? [])
+    return [...pids].flatMap((pid) => this.#cache.get(pid)?.process ?? [])
   }
 }
 

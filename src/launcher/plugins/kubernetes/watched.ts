@@ -38,7 +38,7 @@ interface WatchedDeps<S extends ObjectSchema> {
 export class Watched<S extends ObjectSchema> {
   readonly #deps: WatchedDeps<S>
   readonly #stopping = new AbortController()
-  #known = new Map<string, z.output<S>>()
+  #cache = new Map<string, z.output<S>>()
   #failures = 0
 
   constructor(deps: WatchedDeps<S>) {
@@ -89,8 +89,8 @@ export class Watched<S extends ObjectSchema> {
       for (const object of page.items) found.set(object.metadata.name, object)
       from = page.metadata.continue || undefined
       if (from !== undefined) continue
-      const gone = [...this.#known].filter(([name]) => !found.has(name))
-      this.#known = found
+      const gone = [...this.#cache].filter(([name]) => !found.has(name))
+      this.#cache = found
       for (const [, object] of gone) this.#deps.onGone(object)
       for (const object of found.values()) this.#deps.onSeen(object)
       return page.metadata.resourceVersion
@@ -132,10 +132,10 @@ export class Watched<S extends ObjectSchema> {
     const { name, resourceVersion } = object.metadata
     if (type === 'BOOKMARK') return resourceVersion
     if (type === 'DELETED') {
-      this.#known.delete(name)
+      this.#cache.delete(name)
       onGone(object)
     } else {
-      if (!onlyNew) this.#known.set(name, object)
+      if (!onlyNew) this.#cache.set(name, object)
       onSeen(object)
     }
     return resourceVersion

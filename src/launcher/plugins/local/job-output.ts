@@ -93,7 +93,7 @@ export class OutputFollower {
   #position = 0
   #generation: number
   /** The last bytes before the position. */
-  #known: Buffer = Buffer.alloc(0)
+  #cache: Buffer = Buffer.alloc(0)
 
   private constructor(output: OutputFile, file: FileHandle) {
     this.#output = output
@@ -119,7 +119,7 @@ export class OutputFollower {
       const length = Math.min(CHUNK, (isBeforeGap ? Math.min(head, end) : end) - this.#position)
       // Trimming may have freed what is before the start.
       const reach = this.#position > head ? this.#position - start : this.#position
-      const known = this.#known.subarray(Math.max(0, this.#known.length - reach))
+      const known = this.#cache.subarray(Math.max(0, this.#cache.length - reach))
       const from = this.#position - known.length
       const bytes = await readAt(this.#file, from, known.length + Math.max(0, length))
       // Reads again if the file was trimmed at the same time.
@@ -131,7 +131,7 @@ export class OutputFollower {
       }
       if (bytes.length === known.length) return
       this.#position = from + bytes.length
-      this.#known = Buffer.from(bytes.subarray(-KNOWN))
+      this.#cache = Buffer.from(bytes.subarray(-KNOWN))
       const text = this.#decoder.write(bytes.subarray(known.length))
       if (text !== '') yield text
     }
@@ -148,7 +148,7 @@ export class OutputFollower {
 
   #moveTo(position: number): void {
     this.#position = position
-    this.#known = Buffer.alloc(0)
+    this.#cache = Buffer.alloc(0)
     this.#decoder = new OutputDecoder()
   }
 

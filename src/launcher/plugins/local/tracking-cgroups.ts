@@ -149,7 +149,7 @@ interface JobConfinementDeps {
 export class JobConfinement {
   readonly #deps: JobConfinementDeps
   #limiting: readonly string[] | undefined
-  #known: { readonly folder: string | undefined } | undefined
+  #cache: { readonly folder: string | undefined } | undefined
 
   constructor(deps: JobConfinementDeps) {
     this.#deps = deps
@@ -216,7 +216,7 @@ export class JobConfinement {
   }
 
   get #trackingFolder(): string | undefined {
-    this.#known ??= { folder: this.#deps.directory.readTracking() }
-    return this.#known.folder
+    this.#cache ??= { folder: this.#deps.directory.readTracking() }
+    return this.#cache.folder
   }
 }

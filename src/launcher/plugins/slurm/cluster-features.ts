@@ -41,7 +41,7 @@ interface Remembered {
 /** What the cluster offers to each user. If Slurm does not answer, its last answer counts. */
 export class ClusterFeatures {
   readonly #deps: ClusterFeaturesDeps
-  readonly #known = new Map<string, Remembered>()
+  readonly #cache = new Map<string, Remembered>()
   readonly #reading = new Map<string, Promise<ClusterOffers>>()
 
   constructor(deps: ClusterFeaturesDeps) {
@@ -91,7 +91,7 @@ export class ClusterFeatures {
 
   async #offers(account: Account | undefined): Promise<ClusterOffers> {
     const key = account?.name ?? '*'
-    const known = this.#known.get(key)
+    const known = this.#cache.get(key)
     const age = performance.now() - (known?.readAt ?? Number.NEGATIVE_INFINITY)
     if (known !== undefined && age < FRESH) return known.offers
     const reading =
@@ -116,7 +116,7 @@ export class ClusterFeatures {
       }),
       reading.then((settings) => (account ? this.#associations(account, settings) : NOTHING)),
     ])
-    if (partitions.kind !== 'done') return this.#known.get(key)?.offers ?? NOTHING
+    if (partitions.kind !== 'done') return this.#cache.get(key)?.offers ?? NOTHING
     const all = parsePartitions(partitions.stdout).map((queue) => ({
       ...queue,
       defaults: parseDefaults(queue.name, details, config),
@@ -127,8 +127,8 @@ export class ClusterFeatures {
       ? all.map((queue) => ({ ...queue, isDefault: queue.name === defaultQueue }))
       : all
     const offers = { ...associations, queues }
-    if (this.#known.size >= MAX_USERS) this.#known.clear()
-    this.#known.set(key, { offers, readAt: performance.now() })
+    if (this.#cache.size >= MAX_USERS) this.#cache.clear()
+    this.#cache.set(key, { offers, readAt: performance.now() })
     return offers
   }
 

@@ -6,7 +6,7 @@ const FRESH = 600_000
 /** Finds the addresses of compute nodes: by a pattern of the site, else those by which Slurm itself reaches them. */
 export class NodeAddresses {
   readonly #deps
-  readonly #known = new Map<
+  readonly #cache = new Map<
     string,
     { readonly addresses: readonly string[]; readonly at: number }
   >()
@@ -19,12 +19,12 @@ export class NodeAddresses {
   /** Returns the addresses of a node. The list is empty if Slurm does not answer. */
   async find(node: string): Promise<readonly string[]> {
     if (this.#deps.pattern !== undefined) return [this.#deps.pattern.replace('%n', () => node)]
-    const known = this.#known.get(node)
+    const known = this.#cache.get(node)
     if (known !== undefined && performance.now() - known.at < FRESH) return known.addresses
     const shown = await this.#deps.commands.run('scontrol', ['--oneliner', 'show', 'node', node])
     if (shown.kind !== 'done') return known?.addresses ?? []
     const addresses = parseAddresses(shown.stdout)
-    this.#known.set(node, { addresses, at: performance.now() })
+    this.#cache.set(node, { addresses, at: performance.now() })
     return addresses
   }
 }

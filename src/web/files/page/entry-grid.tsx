@@ -31,7 +31,7 @@ const COLUMNS = [
 ] as const
 
 /** The range of rows on the screen. */
-export interface Shown {
+export interface VisibleRange {
   readonly first: number
   readonly end: number
 }
@@ -56,7 +56,7 @@ export function EntryGrid({
   choice: ListChoice
   onChoice: (changes: Partial<ListChoice>) => void
   selection: Selection
-  onShown: (shown: Shown) => void
+  onShown: (shown: VisibleRange) => void
   /** Called for keys that act on an entry or the folder. Returns true if the key did something. */
   onKey: (key: string, entry: FileEntry | undefined) => boolean
   /** Returns the menu of an entry, which the Tab key reaches only in the active row. */

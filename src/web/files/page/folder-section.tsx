@@ -30,7 +30,7 @@ import { downloadAll, folderAddress, isTextPath } from './addresses.ts'
 import { BinDialog } from './bin-dialog.tsx'
 import { BinlessDialog } from './binless-dialog.tsx'
 import { DropZone } from './drop-zone.tsx'
-import { EntryGrid, type Shown } from './entry-grid.tsx'
+import { EntryGrid, type VisibleRange } from './entry-grid.tsx'
 import { EntryMenu } from './entry-menu.tsx'
 import { type ListChoice, PAGE_ENTRIES, useFolderPages } from './folder-query.ts'
 import { NameDialog, type Naming } from './name-dialog.tsx'
@@ -56,7 +56,7 @@ export function FolderSection({
   const heading = usePageHeading('Files')
   const [, navigate] = useLocation()
   const [filter, setFilter] = useState('')
-  const [shown, setShown] = useState<Shown>({ first: 0, end: 1 })
+  const [shown, setShown] = useState<VisibleRange>({ first: 0, end: 1 })
   const selection = useSelection({ path, filter, ...choice })
   const [relocating, setRelocating] = useState<Relocating | null>(null)
   const [result, setResult] = useState<string | null>(null)
@@ -71,7 +71,7 @@ export function FolderSection({
   const { data: folder, error, refetch } = pages.get(0) ?? { data: undefined, error: null }
   const entryAt = (row: number): FileEntry | undefined =>
     pages.get(Math.floor(row / PAGE_ENTRIES))?.data?.entries[row % PAGE_ENTRIES]
-  const onShown = useCallback((next: Shown) => setShown(next), [])
+  const onShown = useCallback((next: VisibleRange) => setShown(next), [])
   useShortcuts({
     '/': () => search.current?.focus(),
     n: () => folder !== undefined && setNaming({ kind: 'folder', folder: folder.path }),

@@ -173,7 +173,7 @@ function useJobBulk(): Bulk<JobView, JobAction> {
     labelOf: ({ name }) => name,
     isMeant: (action, job) => isMeant(action, job, me),
     computes,
-    latest: (job) => jobs.known(job.id) ?? job,
+    latest: (job) => jobs.latest(job.id) ?? job,
     act: async (action, { id }) => {
       if (action !== 'again') {
         const body = { force: action === 'force' }
