@@ -5,7 +5,7 @@ import type { EmbeddedPostgres, RunningPostgres } from '../database/embedded/emb
 const RETRY_MS = 500
 
 /** Keeps the built-in Postgres running. After a crash it restarts it, and Postgres recovers from its own log. */
-export class PostgresKeeper {
+export class PostgresSupervisor {
   readonly #deps
   readonly #stopping = new AbortController()
   #keeping: Promise<void> | undefined

@@ -1,5 +1,5 @@
 import { builtInPostgres } from './built-in-postgres.ts'
-import { PostgresKeeper } from './postgres-keeper.ts'
+import { PostgresSupervisor } from './postgres-keeper.ts'
 import type { StartContext, Stops } from './start-context.ts'
 
 /**
@@ -11,7 +11,7 @@ export async function superviseDatabase(context: StartContext, stops: Stops): Pr
   const { url } = live.config.database
   if (url !== undefined) return url
   const postgres = await builtInPostgres(live.config, { log, root })
-  const keeper = new PostgresKeeper({ postgres, log })
+  const keeper = new PostgresSupervisor({ postgres, log })
   stops.push(() => keeper.stop())
   print('Starting the database …')
   return keeper.start()

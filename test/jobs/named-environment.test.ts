@@ -8,7 +8,7 @@ import {
 } from '../../src/jobs/requests/expected-programs.ts'
 import { jobRequest } from '../../src/jobs/requests/job-request.ts'
 import { warningsIn } from '../../src/jobs/output/job-warnings.ts'
-import { environmentKeeper } from '../../src/jobs/schedules/kept-environment.ts'
+import { environmentRecorder } from '../../src/jobs/schedules/kept-environment.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
 import { twinProject } from '../fixtures/jobs/twin-project.ts'
 import { needs } from '../fixtures/needs.ts'
@@ -32,7 +32,7 @@ const preview = (project: Project, name: string) =>
 /** Returns the fields of a run of a schedule that is created now. */
 async function scheduled(project: Project, script: string) {
   return {
-    ...(await environmentKeeper(depsOf(project))('ada', jobRequest({ script }))),
+    ...(await environmentRecorder(depsOf(project))('ada', jobRequest({ script }))),
     schedule: 's1',
   }
 }

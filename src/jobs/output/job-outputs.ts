@@ -7,8 +7,8 @@ import { type HeldLock, tryLock } from '../../system/process-lock.ts'
 import type { JobBatch } from '../batch/job-batch.ts'
 import { lastErrorLine } from './last-error-line.ts'
 import type { OutputFiles } from './output-files.ts'
-import { OutputKeeper } from './output-keeper.ts'
-import { UsageKeeper } from './usage-keeper.ts'
+import { OutputCollector } from './output-keeper.ts'
+import { UsageCollector } from './usage-keeper.ts'
 import type { UsageTotals } from './usage-writer.ts'
 
 const AGAIN_MS = 500
@@ -58,8 +58,8 @@ interface FollowedJob {
 }
 
 interface Followed {
-  readonly output: OutputKeeper
-  readonly usage: UsageKeeper
+  readonly output: OutputCollector
+  readonly usage: UsageCollector
   /** Resolves when everything is stored, or following has stopped. */
   readonly kept: Promise<void>
 }
@@ -103,8 +103,8 @@ export class JobOutputs {
       launcher: this.#deps.launcher,
       log: this.#deps.log,
     }
-    const output = new OutputKeeper({ ...deps, id, limit: this.#deps.limit })
-    const usage = new UsageKeeper({ ...deps, measured: this.#deps.measured })
+    const output = new OutputCollector({ ...deps, id, limit: this.#deps.limit })
+    const usage = new UsageCollector({ ...deps, measured: this.#deps.measured })
     this.#followed.set(id, { output, usage, kept: this.#keep(output, usage) })
   }
 
@@ -196,7 +196,7 @@ export class JobOutputs {
     }
   }
 
-  async #keep(output: OutputKeeper, usage: UsageKeeper): Promise<void> {
+  async #keep(output: OutputCollector, usage: UsageCollector): Promise<void> {
     this.#locking ??= holdLock(this.#deps.lockFile, {
       signal: this.#stopping.signal,
       log: this.#deps.log,

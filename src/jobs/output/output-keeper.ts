@@ -53,7 +53,7 @@ const AGAIN_MS = 500
 /** Delay before a failed write is retried, in ms, for example on a full disk. */
 const WRITE_AGAIN_MS = 1000
 
-interface KeeperDeps {
+interface OutputCollectorDeps {
   /** The id of the Workbench job. */
   readonly id: string
   readonly launcherJob: string
@@ -69,8 +69,8 @@ interface KeeperDeps {
  * even after restarts of the Launcher and its plugins or while the disk is not writable. It reads
  * no further than it can store.
  */
-export class OutputKeeper {
-  readonly #deps: KeeperDeps
+export class OutputCollector {
+  readonly #deps: OutputCollectorDeps
   readonly #stopping = new AbortController()
   readonly #scanner = new WarningScanner()
   #writer: OutputWriter | undefined
@@ -79,7 +79,7 @@ export class OutputKeeper {
   #isTroubled = false
   #taken = 0
 
-  constructor(deps: KeeperDeps) {
+  constructor(deps: OutputCollectorDeps) {
     this.#deps = deps
   }
 

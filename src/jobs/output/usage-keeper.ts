@@ -8,7 +8,7 @@ import { UsageWriter, type UsageTotals } from './usage-writer.ts'
 /** Delay before asking again about a job that is not running yet or has no measurements, in ms. */
 const AGAIN_MS = 2000
 
-interface UsageKeeperDeps {
+interface UsageCollectorDeps {
   readonly launcherJob: string
   readonly files: OutputFiles
   readonly launcher: Pick<LauncherClusters, 'usageOf'>
@@ -18,13 +18,13 @@ interface UsageKeeperDeps {
 }
 
 /** Stores the resource use of a running job. Samples that cannot be written are dropped. */
-export class UsageKeeper {
-  readonly #deps: UsageKeeperDeps
+export class UsageCollector {
+  readonly #deps: UsageCollectorDeps
   readonly #stopping = new AbortController()
   #writer: UsageWriter | undefined
   #keeping: Promise<void> | undefined
 
-  constructor(deps: UsageKeeperDeps) {
+  constructor(deps: UsageCollectorDeps) {
     this.#deps = deps
   }
 

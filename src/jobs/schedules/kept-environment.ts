@@ -16,7 +16,7 @@ import type { JobRequest } from '../workbench-job.ts'
 export type KeepEnvironment = (user: string, request: JobRequest) => Promise<JobRequest>
 
 /** Returns the function that asks the user's account for the environment and the R of a request. */
-export function environmentKeeper(deps: EnvironmentDeps): KeepEnvironment {
+export function environmentRecorder(deps: EnvironmentDeps): KeepEnvironment {
   return async (user, asked) => {
     const python = asked.python === DEFAULT_ID ? null : asked.python
     const request = { ...asked, python, keptEnvironment: '', followsFirstLine: true }

@@ -23,7 +23,7 @@ export const attributes = bindAttributes(koffi)
  * Lets a process of root act as the keeper of the team folders, and for single calls as the owner of an open file. So no
  * call on a file has root's permissions, and NFS with root squash works. Only a file's owner can change its ACL.
  */
-export class Keeper {
+export class FolderOwner {
   readonly uid: number
 
   constructor({ uid, gid }: TeamWork['keeper']) {

@@ -4,14 +4,14 @@ import { dirname } from 'node:path'
 import { writtenFiles } from '../../system/linux/written-files.ts'
 import { PIN, pinnedPath } from '../../system/files/pinned.ts'
 import type { Acl } from './acl.ts'
-import { attributes, exists, type Keeper } from './keeper.ts'
+import { attributes, exists, type FolderOwner } from './keeper.ts'
 import type { TreeEntry } from './walk-tree.ts'
 
 /** Copies standard input to standard output, with a hole for each block of zeros. */
 const DD_ARGUMENTS = ['ibs=1M', 'obs=4096', 'conv=sparse']
 
 interface ReplacementDeps {
-  readonly keeper: Keeper
+  readonly keeper: FolderOwner
   /** The pinned folder of the team. */
   readonly top: string
   readonly aclOf: (found: fs.Stats) => Acl

@@ -4,7 +4,7 @@ import { succeeds } from '../../system/fallbacks.ts'
 import { ACL_NAMES, type AclKind, aclOf, grantsIn } from './acl.ts'
 import { type EntryStep, entryStep, SET_IDS, type TeamRelation } from './entry-step.ts'
 import { HardLinks } from './hard-links.ts'
-import { attributes, type Keeper } from './keeper.ts'
+import { attributes, type FolderOwner } from './keeper.ts'
 import type { Progress } from './progress.ts'
 import { Replacements, undoReplacement } from './replacements.ts'
 import { findTeamRelation } from './standing.ts'
@@ -12,7 +12,7 @@ import { walkChangingTree } from './walk-changing-tree.ts'
 import { type TreeEntry, walkTree } from './walk-tree.ts'
 
 interface ShareDeps extends Omit<TeamWork, 'keeper'> {
-  readonly keeper: Keeper
+  readonly keeper: FolderOwner
   readonly kind: AclKind
   readonly progress: Progress
 }

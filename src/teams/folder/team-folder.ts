@@ -8,7 +8,7 @@ import { PIN, pinnedPath } from '../../system/files/pinned.ts'
 import { TEAM_BIN } from '../team.ts'
 import { ACL_NAMES, DEFAULT_ACL } from './acl.ts'
 import { recordDeletion, requireUnreserved } from './deleted-teams.ts'
-import { attributes, exists, Keeper, lockByte } from './keeper.ts'
+import { attributes, exists, FolderOwner, lockByte } from './keeper.ts'
 import { Progress } from './progress.ts'
 import { SharedTree } from './share-tree.ts'
 import { openDirectory, prepareDirectory, tryAcls } from './teams-directory.ts'
@@ -113,7 +113,7 @@ const OPERATIONS: Readonly<Record<TeamWork['operation'], Operation>> = {
 }
 
 function becomeKeeper(work: TeamWork, { triesAcls = false } = {}) {
-  const keeper = new Keeper(work.keeper)
+  const keeper = new FolderOwner(work.keeper)
   const { kind, marker } = openDirectory(work)
   if (triesAcls) tryAcls(work.directory, kind, keeper)
   return { keeper, kind, marker }

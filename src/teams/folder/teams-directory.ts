@@ -5,7 +5,7 @@ import { systemCode } from '../../errors.ts'
 import type { TeamWork } from '../../launcher/service/team-folders.ts'
 import { TEAMS_MARKER } from '../team.ts'
 import { type AclKind, aclKindOf, aclOf } from './acl.ts'
-import { attributes, exists, type Keeper } from './keeper.ts'
+import { attributes, exists, type FolderOwner } from './keeper.ts'
 
 /** Gives the keeper a directory that is missing, or empty and root's. Where that fails, `openDirectory` has the advice. */
 export function prepareDirectory({ directory, keeper }: TeamWork): void {
@@ -38,7 +38,7 @@ export function openDirectory({ directory, keeper }: TeamWork): { kind: AclKind;
 }
 
 /** Throws unless a new file gets the ACL of its folder, also with the strictest umask. */
-export function tryAcls(directory: string, kind: AclKind, keeper: Keeper): void {
+export function tryAcls(directory: string, kind: AclKind, keeper: FolderOwner): void {
   const folder = fs.mkdtempSync(join(directory, `.try-${pid}-`))
   let finding = 'the umask overrides them, as on NFS before 4.2'
   try {

@@ -8,7 +8,7 @@ import { PostgresScheduleStore } from '../../database/stores/jobs/schedule-store
 import type { Versions } from '../../ides/environments/versions.ts'
 import type { Ides } from '../../ides/ides.ts'
 import type { Jobs } from '../../jobs/jobs.ts'
-import { environmentKeeper } from '../../jobs/schedules/kept-environment.ts'
+import { environmentRecorder } from '../../jobs/schedules/kept-environment.ts'
 import { RunSchedules } from '../../jobs/schedules/run-schedules.ts'
 import { Schedules } from '../../jobs/schedules/schedules.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
@@ -58,7 +58,7 @@ export function wireSchedules({ live, database, log }: OpenedNode, deps: Schedul
     store,
     jobs: workbenchJobs,
     limits: userLimits,
-    keepEnvironment: environmentKeeper({ runAs, ides, versions }),
+    keepEnvironment: environmentRecorder({ runAs, ides, versions }),
     minInterval: () => live.config.jobs.shortest_interval_seconds,
   })
   return {

@@ -5,7 +5,7 @@ import t from 'tap'
 import { jobCommand } from '../../../src/jobs/command/job-command.ts'
 import { jobRequest } from '../../../src/jobs/requests/job-request.ts'
 import { expectedPrograms } from '../../../src/jobs/requests/expected-programs.ts'
-import { environmentKeeper } from '../../../src/jobs/schedules/kept-environment.ts'
+import { environmentRecorder } from '../../../src/jobs/schedules/kept-environment.ts'
 import type { ChosenVersions } from '../../../src/ides/environments/language-version.ts'
 import { Versions } from '../../../src/ides/environments/versions.ts'
 import { vscodeScript } from '../../../src/ides/vscode/vscode-script.ts'
@@ -147,7 +147,7 @@ t.test(
 )
 
 t.test('a schedule keeps its R when renv.lock changes or appears', async (t) => {
-  const keep = environmentKeeper(deps)
+  const keep = environmentRecorder(deps)
   t.equal((await keep('ada', requestIn('study'))).r, old)
   t.equal((await keep('ada', requestIn('cluster'))).r, 'module:R/8.3.0-gfbf')
   const request = await keep('ada', requestIn('plain'))

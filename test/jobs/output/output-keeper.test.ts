@@ -7,7 +7,7 @@ import t from 'tap'
 import { AtelierError } from '../../../src/errors.ts'
 import { JobOutputs } from '../../../src/jobs/output/job-outputs.ts'
 import { outputFiles, type OutputFiles } from '../../../src/jobs/output/output-files.ts'
-import { OutputKeeper } from '../../../src/jobs/output/output-keeper.ts'
+import { OutputCollector } from '../../../src/jobs/output/output-keeper.ts'
 import type { Job, JobOutput, JobUsage } from '../../../src/launcher/service/job.ts'
 import { launcherJob } from '../../fixtures/jobs/job.ts'
 import { needs } from '../../fixtures/needs.ts'
@@ -46,7 +46,7 @@ function launcherOf(
 function keeper(files: OutputFiles, streams: Parameters<typeof launcherOf>[0], limit = 1e9) {
   const { launcher } = launcherOf(streams)
   const parts = { id: 'job', launcherJob: 'L1', files, launcher, limit: () => limit, log: silent }
-  return new OutputKeeper(parts)
+  return new OutputCollector(parts)
 }
 
 t.test('after a broken stream, reads the output again and stores nothing twice', async (t) => {
@@ -113,7 +113,7 @@ t.test(
     const note = (_: unknown, text: string) => void said.push(text)
     const lines = 'x'.repeat(999) + '\n'
     const { launcher } = launcherOf([[out(lines.repeat(100)), err('oh'), out(lines.repeat(50))]])
-    const kept = new OutputKeeper({
+    const kept = new OutputCollector({
       id: 'job',
       launcherJob: 'L1',
       files,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import t from 'tap'
 import { BufferedLines } from '../../../src/jobs/output/buffered-lines.ts'
-import { OutputKeeper } from '../../../src/jobs/output/output-keeper.ts'
+import { OutputCollector } from '../../../src/jobs/output/output-keeper.ts'
 import { OutputWriter } from '../../../src/jobs/output/output-writer.ts'
 import { readLines } from '../../../src/jobs/output/read-lines.ts'
 import { shortenedLine, visibleLine } from '../../../src/jobs/output/redrawn-line.ts'
@@ -105,7 +105,7 @@ t.test('each stream has its own lines, but a message can replace a progress bar'
       },
     }
     const parts = { id: 'job', launcherJob: 'L1', files, launcher, limit: () => 1e9, log: silent }
-    await new OutputKeeper(parts).start()
+    await new OutputCollector(parts).start()
     await reading(files, async (reader) => {
       t.strictSame((await readLines(reader, 0, 200)).lines, [
         { text: '10 %', type: 'stderr' },

@@ -3,7 +3,7 @@ import { DEFAULT_ID } from '../../../src/ides/environments/language-version.ts'
 import type { EnvironmentDeps } from '../../../src/jobs/requests/expected-programs.ts'
 import {
   changesEnvironment,
-  environmentKeeper,
+  environmentRecorder,
 } from '../../../src/jobs/schedules/kept-environment.ts'
 import type { JobRequest } from '../../../src/jobs/workbench-job.ts'
 import { request } from './fixtures/schedules.ts'
@@ -33,7 +33,7 @@ async function kept(changes: Partial<JobRequest>, output?: string) {
     // The R of a folder may be newer than the last scan.
     versions: { list: async (_user: string, { rescan = false }) => (rescan ? VERSIONS : []) },
   } as unknown as EnvironmentDeps
-  const { python, keptEnvironment, r } = await environmentKeeper(deps)('ann', request(changes))
+  const { python, keptEnvironment, r } = await environmentRecorder(deps)('ann', request(changes))
   return [python, keptEnvironment, r]
 }
 
