@@ -44,7 +44,7 @@ interface GpuPoolDeps {
  */
 export class GpuPool {
   readonly #deps: GpuPoolDeps
-  /** The limits of the users with waiting jobs, as `turns` has last read them. */
+  /** The limits of the users with waiting jobs, as `targets` has last read them. */
   #totals = new Map<string | undefined, number | undefined>()
 
   constructor(deps: GpuPoolDeps) {
@@ -87,7 +87,7 @@ export class GpuPool {
   }
 
   /** Returns the node on which each waiting job can start now, by its id. */
-  async turns(): Promise<GpuPlan['targets']> {
+  async targets(): Promise<GpuPlan['targets']> {
     const users = new Set(this.#claims().flatMap(({ user, waits }) => (waits ? (user ?? []) : [])))
     // A user whose limits are unknown gets nothing for now, and holds up nobody.
     const totals = [...users].map(

@@ -120,7 +120,7 @@ t.test("a user's total counts sessions and jobs", async (t) => {
     clusters: [null],
     totalOf: async (user) => userLimits({ ada: { total_gpus: 2 } }, user, []).totalGpus,
   })
-  t.strictSame([[...(await pool.turns()).keys()], pool.supply().free], [['first'], 2])
+  t.strictSame([[...(await pool.targets()).keys()], pool.supply().free], [['first'], 2])
   await t.rejects(pool.requireTotal('ada', { options: { gpus: 2 } }), /may have 2 GPUs together/)
   await t.resolves(pool.requireTotal('ada', { id: 's', options: { gpus: 2 } }))
   await t.resolves(pool.requireTotal('bob', { options: { gpus: 3 } }))

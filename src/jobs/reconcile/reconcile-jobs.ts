@@ -20,7 +20,7 @@ interface ReconcileJobsDeps {
   readonly orphans: Pick<JobOrphans, 'checkActive'>
   readonly gate: Pick<TakeBackGate, 'isOpen'>
   readonly limitsOf: (user: string) => Promise<Pick<UserLimits, 'jobs' | 'totalGpus'>>
-  readonly gpus: Pick<GpuPool, 'requiredGpus' | 'turns' | 'heldBy'>
+  readonly gpus: Pick<GpuPool, 'requiredGpus' | 'targets' | 'heldBy'>
   readonly log: Log
   readonly again: () => void
 }
@@ -50,7 +50,7 @@ export class ReconcileJobs implements Task {
         this.#deps.log.warn({ err: error }, 'cannot list the jobs of the Launcher')
       return NO_LOOK
     })
-    const turns = await this.#deps.gpus.turns()
+    const turns = await this.#deps.gpus.targets()
     const idle = jobs.filter(({ id }) => !this.#busy.has(id))
     for (const job of idle) {
       if (job.submittedAt !== null) void this.#take(job, signal, () => this.#follow(job, look))

@@ -69,12 +69,12 @@ const MAX_DELAY = 3_000
 /** Signs accounts in with PAM. Each attempt runs in its own process, which waits while the user answers a prompt. */
 export class SignIn {
   readonly #options: SignInOptions
-  readonly #turns: Semaphore
+  readonly #semaphore: Semaphore
   readonly #conversations: Conversations
 
   constructor(options: SignInOptions) {
     this.#options = options
-    this.#turns = new Semaphore({ atOnce: options.atOnce ?? 8 })
+    this.#semaphore = new Semaphore({ atOnce: options.atOnce ?? 8 })
     this.#conversations = new Conversations({ limit: options.promptLimit ?? 180_000 })
   }
 
@@ -151,7 +151,7 @@ export class SignIn {
 
   async #inTurn<T>(work: () => Promise<T>): Promise<T> {
     const turn = AbortSignal.timeout(this.#options.turnLimit ?? 8_000)
-    return this.#turns.take(work, turn).catch((error: unknown) => {
+    return this.#semaphore.take(work, turn).catch((error: unknown) => {
       if (error !== turn.reason) throw error
       throw new AtelierError('TOO_MANY_REQUESTS', undefined, { cause: error })
     })

@@ -19,7 +19,7 @@ const CLOSE_LIMIT = 40_000
 export class PamSessions {
   readonly #configured: Login
   readonly #log: Log
-  readonly #turns = new Semaphore({ atOnce: AT_ONCE })
+  readonly #semaphore = new Semaphore({ atOnce: AT_ONCE })
   #isMissed = false
 
   constructor({ login, log }: { login: Login; log: Log }) {
@@ -50,7 +50,7 @@ export class PamSessions {
     if (session.bootId !== bootId()) return
     const [program = '', ...args] = pam.program
     try {
-      await this.#turns.take(() =>
+      await this.#semaphore.take(() =>
         promisify(execFile)(program, [...args, 'close', directory], {
           env: {},
           timeout: CLOSE_LIMIT,

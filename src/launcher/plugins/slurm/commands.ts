@@ -108,7 +108,7 @@ export class SlurmCommands {
   readonly #options: CommandOptions
   readonly #path: string
   readonly #ownUid: number
-  readonly #turns = new Semaphore({ atOnce: AT_ONCE })
+  readonly #semaphore = new Semaphore({ atOnce: AT_ONCE })
 
   /** `path` is the PATH for finding the commands. */
   constructor(options: CommandOptions & { path: string | undefined; ownUid: number }) {
@@ -119,7 +119,7 @@ export class SlurmCommands {
 
   /** Runs one of Slurm's commands, as an account if there is one. Never throws. */
   run(command: SlurmCommand, args: readonly string[], options: RunOptions = {}): Promise<Outcome> {
-    return this.#turns.take(() => this.#run(this.path(command), args, options))
+    return this.#semaphore.take(() => this.#run(this.path(command), args, options))
   }
 
   /** Returns how to run one of Slurm's commands. */

@@ -30,7 +30,7 @@ interface AccountProgramDeps {
 export class AccountProgram {
   readonly #deps: AccountProgramDeps
   /** One at a time, so that programs can choose the next free uid. */
-  readonly #turns = new Semaphore({ atOnce: 1 })
+  readonly #semaphore = new Semaphore({ atOnce: 1 })
 
   constructor(deps: AccountProgramDeps) {
     this.#deps = deps
@@ -48,7 +48,7 @@ export class AccountProgram {
     }
     const turn = AbortSignal.timeout(TURN_MS)
     try {
-      const isNew = await this.#turns.take(async () => {
+      const isNew = await this.#semaphore.take(async () => {
         if ((await findAccount(user)) !== undefined) return false
         await run(program, newUser, limit)
         return true
