@@ -30,7 +30,7 @@ import {
   type Timing,
   timingWith,
 } from './timing.ts'
-import { changesBetween, syncTargets, type View, viewOf } from './view.ts'
+import { changesBetween, syncTargets, type View, toView } from './view.ts'
 
 /** Dependencies of gossip membership. */
 export interface SwimMembershipDeps {
@@ -266,8 +266,8 @@ export class SwimMembership extends EventEmitter<MembershipEvents> implements Me
     const records = this.#core?.records() ?? []
     const { name } = this.#deps
     const before = this.#view
-    this.#view = viewOf(records.filter(({ meta }) => meta.n !== name))
-    const namesake = viewOf(records.filter(({ meta }) => meta.n === name)).get(name)
+    this.#view = toView(records.filter(({ meta }) => meta.n !== name))
+    const namesake = toView(records.filter(({ meta }) => meta.n === name)).get(name)
     for (const { event, args } of changesBetween(before, this.#view)) {
       this.emit(event, ...(args as [Member, Member]))
     }

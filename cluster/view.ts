@@ -27,7 +27,7 @@ type Change = {
  * Converts updates by address to members by name. If several addresses have the same name, an
  * active one wins, then the one that started last. Members that have left are omitted.
  */
-export function viewOf(records: readonly Update[]): View {
+export function toView(records: readonly Update[]): View {
   const latest = new Map<string, Update>()
   for (const record of records) {
     const known = latest.get(record.meta.n)

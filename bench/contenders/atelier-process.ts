@@ -7,7 +7,7 @@ import { AppSharing } from '../../src/sessions/web-apps/app-sharing.ts'
 import { agentKey, sessionSecrets } from '../../src/auth/credentials.ts'
 import { benchSignIns } from '../bench-sign-ins.ts'
 import { SessionAccess } from '../../src/auth/session-access.ts'
-import { clientOf } from '../../src/auth/clients.ts'
+import { identifyClient } from '../../src/auth/clients.ts'
 import { createHttpServer } from '../../src/gateway/http-server.ts'
 import { listen } from '../../src/gateway/listen.ts'
 import { browserAddress, connectPlanes } from '../../src/gateway/request-guard.ts'
@@ -36,7 +36,7 @@ const hops = new SealedHops({ key: clusterKey.derive('peer hops'), node })
 const sessionProxy = new SessionProxy({
   server,
   activity,
-  clientOf: (request) => clientOf(request, hops.open(request)),
+  clientOf: (request) => identifyClient(request, hops.open(request)),
   log,
   apps: NO_APPS,
   sshAccess: NO_SSH,
@@ -49,7 +49,7 @@ const sessionProxy = new SessionProxy({
     audience: new AppSharing({ allowed: () => 'nobody' }),
     audited: new AuditedAccess({
       audit: { record: () => undefined },
-      clientOf: (request) => clientOf(request, hops.open(request)),
+      clientOf: (request) => identifyClient(request, hops.open(request)),
       isFromPeer: (request) => hops.open(request) !== undefined,
     }),
   }),

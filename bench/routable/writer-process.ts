@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { createLog } from '../../src/log.ts'
 import { Database } from '../../src/database/connect.ts'
-import { serversOf } from '../../src/database/servers.ts'
+import { parseServers } from '../../src/database/servers.ts'
 import { PostgresSessionStore } from '../../src/database/stores/sessions/session-store.ts'
 import { arrivals, now } from './arrivals.ts'
 import { hintingDatabase } from './hinting-database.ts'
@@ -13,7 +13,7 @@ const { connection, hinting, commitDelayMs } = JSON.parse(
 ) as RoutableArguments
 const log = createLog('info', 'node')
 const config = {
-  ...serversOf(connection, 'writer')[0].config,
+  ...parseServers(connection, 'writer')[0].config,
   options: `-c commit_delay=${commitDelayMs * 1000} -c commit_siblings=0`,
 }
 const database = hintingDatabase(new Database({ config, log }), hinting)

@@ -3,7 +3,7 @@ import { IncomingMessage } from 'node:http'
 import { Socket } from 'node:net'
 import { AppCookie } from '../../src/auth/app-passes.ts'
 import { AuditedAccess } from '../../src/auth/audited-access.ts'
-import { clientOf } from '../../src/auth/clients.ts'
+import { identifyClient } from '../../src/auth/clients.ts'
 import { ClusterKey } from '../../src/auth/cluster-key.ts'
 import { AppSharing } from '../../src/sessions/web-apps/app-sharing.ts'
 import { agentKey, sessionSecrets } from '../../src/auth/credentials.ts'
@@ -60,7 +60,7 @@ export class RoutingTimer {
       audience: new AppSharing({ allowed: () => 'nobody' }),
       audited: new AuditedAccess({
         audit: { record: () => undefined },
-        clientOf: (request) => clientOf(request, hops.open(request)),
+        clientOf: (request) => identifyClient(request, hops.open(request)),
         isFromPeer: (request) => hops.open(request) !== undefined,
       }),
     })

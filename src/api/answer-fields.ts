@@ -9,7 +9,7 @@ export const textList = z.array(z.string())
 export const trueOrMissing = z.literal(true).optional()
 
 /** The response with one page of a list. */
-export const pageOf = <S extends z.ZodType>(item: S) => ({
+export const pageResponse = <S extends z.ZodType>(item: S) => ({
   description: 'One page. `next` is the cursor of the next page, or null on the last page.',
   body: z.object({ items: z.array(item), next: textOrNull }),
 })

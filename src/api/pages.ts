@@ -17,7 +17,7 @@ export interface PageDeps {
 }
 
 export interface PageKeyDeps {
-  readonly signIns: Pick<SignIns, 'signInOf'>
+  readonly signIns: Pick<SignIns, 'findSignIn'>
   readonly pageKeys: Pick<PageKeys, 'keyOf' | 'newTicket' | 'redeem'>
 }
 
@@ -35,7 +35,7 @@ export function pages({ webDirectory }: PageDeps, keys: PageKeyDeps): Middleware
     const isAsset = ctx.path.startsWith('/assets/')
     const isFile = isAsset || /^\/[\w-]+\.\w+$/.test(ctx.path)
     const wantsKey = !isFile && ctx.path !== '/sign-in' && ctx.get('sec-fetch-dest') === 'document'
-    const signIn = wantsKey ? await keys.signIns.signInOf(ctx.req) : undefined
+    const signIn = wantsKey ? await keys.signIns.findSignIn(ctx.req) : undefined
     if (signIn !== undefined) return sendWithKey(ctx, signIn, webDirectory, keys)
     // Browsers ask for this icon if an IDE or a web app has none.
     const file = ctx.path === '/favicon.ico' ? '/favicon.svg' : ctx.path

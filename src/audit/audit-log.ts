@@ -40,13 +40,13 @@ export class AuditLog implements Audit, Task {
 
   record(event: AuditEvent): void {
     const { spool, log, now, waitingBytes, hint } = this.#deps
-    const entry = this.#entryOf(event)
+    const entry = this.#toEntry(event)
     const limit = this.#limits.get(event.action)
     if (limit?.admits(entry.actor ?? entry.user, now().getTime()) === false) return
     const isFull = spool.bytes >= waitingBytes
     if (isFull && !this.#isDropping) {
       log.error('too many audit entries wait for the database; further ones are only logged')
-      spool.add(this.#entryOf({ action: 'audit.overflow' }))
+      spool.add(this.#toEntry({ action: 'audit.overflow' }))
     }
     this.#isDropping = isFull
     if (isFull) return log.info({ audit: entry }, 'audit')
@@ -83,7 +83,7 @@ export class AuditLog implements Audit, Task {
     const batch = spool.oldest()
     const own = batch?.entries ?? []
     const end = await store.end({ ids: own.map(({ id }) => id), number: spool.lastSeen?.number })
-    const cut = this.#cutOf(end)
+    const cut = this.#findCut(end)
     if (cut !== undefined) {
       log.error(cut.details, 'entries at the end of the audit log are missing in the database')
       spool.add(cut)
@@ -102,16 +102,16 @@ export class AuditLog implements Audit, Task {
   }
 
   /** A chain without its end is still a valid chain, so only a node's memory reveals the cut. */
-  #cutOf({ found, pruned }: ChainEnd): WaitingEntry | undefined {
+  #findCut({ found, pruned }: ChainEnd): WaitingEntry | undefined {
     const { spool, key } = this.#deps
     const seen = spool.lastSeen
     const isSeen = ({ hash }: AuditEntry) => hash === seen?.hash
     if (seen === undefined || found.some(isSeen)) return undefined
     if (pruned && isGenuine(pruned, key) && prunedThrough(pruned) >= seen.number) return undefined
-    return this.#entryOf({ action: 'audit.cut', details: { ...seen } })
+    return this.#toEntry({ action: 'audit.cut', details: { ...seen } })
   }
 
-  #entryOf(event: AuditEvent): WaitingEntry {
+  #toEntry(event: AuditEvent): WaitingEntry {
     return waitingEntry(event, this.#deps.node, this.#deps.now())
   }
 }

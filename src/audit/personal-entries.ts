@@ -55,7 +55,7 @@ function nextName({ action, details }: AuditEntry): Detail | undefined {
 }
 
 /** Returns the tenures of the person who has `name` at entry `through`, oldest first. `moves` free names, oldest first. */
-export function tenuresOf(name: string, moves: readonly AuditEntry[], through: number): Tenure[] {
+export function findTenures(name: string, moves: readonly AuditEntry[], through: number): Tenure[] {
   const earlier = moves.filter(({ number }) => number < through)
   const after = earlier.findLast(({ user }) => user === name)?.number ?? 0
   // An heir gets the data of a release, but is another person.
@@ -63,7 +63,7 @@ export function tenuresOf(name: string, moves: readonly AuditEntry[], through: n
   const came = earlier.findLast(
     (move) => move.number > after && nextName(move) === name && isSamePerson(move),
   )
-  const before = came?.user == null ? [] : tenuresOf(came.user, moves, came.number)
+  const before = came?.user == null ? [] : findTenures(came.user, moves, came.number)
   return [...before, { name, after, through }]
 }
 
@@ -79,7 +79,7 @@ export async function* entriesAbout(
     }
   }
   const inOrder = moves.toSorted((a, b) => a.number - b.number)
-  for (const tenure of tenuresOf(user, inOrder, Number.MAX_SAFE_INTEGER)) {
+  for (const tenure of findTenures(user, inOrder, Number.MAX_SAFE_INTEGER)) {
     for (let after: number | undefined = tenure.after; after !== undefined;) {
       const entries = await store.naming({ ...tenure, after })
       yield { name: tenure.name, entries }

@@ -31,7 +31,7 @@ export function identifyClients(
   const isProxy = addressesIn(proxied_from)
   const isTrusted = addressesIn([...config.server.trusted_proxies, ...proxied_from])
   const clientOfRequest = (request: IncomingMessage): Client =>
-    clientOf(request, hops.open(request), isTrusted)
+    identifyClient(request, hops.open(request), isTrusted)
   return {
     clientOf: clientOfRequest,
     isFromPeer: (request) => hops.open(request) !== undefined,
@@ -53,7 +53,7 @@ export function identifyClients(
  * otherwise the other end of the connection. Proxies at trusted addresses supply the client's
  * address (X-Forwarded-For) and whether it uses TLS (X-Forwarded-Proto).
  */
-export function clientOf(
+export function identifyClient(
   { headers, socket }: Pick<IncomingMessage, 'headers' | 'socket'>,
   forwarded?: { readonly client: Client },
   isTrusted: (address: string) => boolean = () => false,

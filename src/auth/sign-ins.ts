@@ -89,7 +89,7 @@ export class SignIns {
    * has expired or ended, if the user has lost access, or if the proxy names another user.
    */
   async visitor(request: IncomingMessage): Promise<Visitor | undefined> {
-    const signIn = await this.signInOf(request)
+    const signIn = await this.findSignIn(request)
     return signIn && this.#admitted(signIn)
   }
 
@@ -99,7 +99,7 @@ export class SignIns {
   }
 
   /** Returns the valid sign-in from the request's cookie, without checking the user's access. */
-  async signInOf(request: IncomingMessage): Promise<SignIn | undefined> {
+  async findSignIn(request: IncomingMessage): Promise<SignIn | undefined> {
     const { cookie, onlySecure } = this.#deps
     const signIn = await cookie.open(request.headers, onlySecure?.(request))
     return signIn !== undefined && (await this.#isValid(signIn, request)) ? signIn : undefined

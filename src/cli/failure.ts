@@ -26,7 +26,7 @@ export class ExitWith extends Error {
 }
 
 /** Returns the message for an error, in words for the user. */
-export function reasonOf(error: unknown): string {
+export function describeError(error: unknown): string {
   const { message, problems } = asFailure(error)
   return message + listed(problems)
 }

@@ -1,7 +1,7 @@
 import { type Command, CommanderError } from 'commander'
 import { ownCommand } from '../system/own-command.ts'
 import type { CliContext, Output } from './context.ts'
-import { asFailure, CommandFailure, EXIT, ExitWith, reasonOf } from './failure.ts'
+import { asFailure, CommandFailure, EXIT, ExitWith, describeError } from './failure.ts'
 
 /** Improves commander's message about an invalid command line. */
 type Hint = (command: Command, said: string) => string
@@ -66,6 +66,6 @@ function reportFailure(error: unknown, stderr: Output, json: boolean): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage
   if (error instanceof ExitWith) return error.exitCode
   if (json) stderr.write(`${JSON.stringify({ error: asFailure(error) })}\n`)
-  else stderr.write(`atelier: ${reasonOf(error)}\n`)
+  else stderr.write(`atelier: ${describeError(error)}\n`)
   return error instanceof UsageError ? EXIT.usage : EXIT.error
 }

@@ -16,7 +16,7 @@ import { absolutePath, clusterText, maintenanceText } from './jobs/job-texts.ts'
 import { formatLeft } from './options/times.ts'
 import { OwnSessions, type OwnSession } from './client/own-sessions.ts'
 import { print, textTable } from './print.ts'
-import { resourcesOf, type ResourceFlags } from './options/resource-flags.ts'
+import { toResourceFields, type ResourceFlags } from './options/resource-flags.ts'
 
 export type Options = LocalOptions & JsonOption
 
@@ -94,7 +94,7 @@ export async function startSession(
 export function toStartRequest(ide: string, options: StartOptions): StartJson {
   const { name, python, r, node, field: fields } = options
   const chosen = Object.entries({ name, python, r, node, fields }).filter(([, value]) => value)
-  return { ide, ...Object.fromEntries(chosen), ...resourcesOf(options) }
+  return { ide, ...Object.fromEntries(chosen), ...toResourceFields(options) }
 }
 
 export async function restartSession(

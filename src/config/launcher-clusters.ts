@@ -102,7 +102,7 @@ export function defaultCluster(config: Config): string {
 }
 
 /** Returns the content of launcher.conf, in the format of Posit's plugins. */
-export function positConfOf(host: PluginHost): string {
+export function toPositConf(host: PluginHost): string {
   return positConf({
     serverUser: host.serverUser,
     unprivileged: !host.root,

@@ -1,6 +1,6 @@
 import { ConfigError } from '../config.ts'
 import { describeIssues } from './diagnostics/describe-issues.ts'
-import { lineOf, type KeyLine, type TomlPath } from './diagnostics/key-lines.ts'
+import { findLine, type KeyLine, type TomlPath } from './diagnostics/key-lines.ts'
 import { readDocument, type Problem } from './read-document.ts'
 import { configSchema, type Config } from './schema.ts'
 import { readSecretFiles, type Mistake } from './secret-files.ts'
@@ -67,7 +67,7 @@ function placeOf(
     if (candidate.length === 0) break
     const setting = applied.findLast(({ table }) => sets(table, candidate))
     if (setting) return { place: `--set ${keyOf(setting)}: `, line: Infinity }
-    const line = lineOf(lines, candidate)
+    const line = findLine(lines, candidate)
     if (line !== undefined) return { place: `${file}, line ${line}: `, line }
   }
   return { place: '', line: 0 }

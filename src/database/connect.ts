@@ -8,7 +8,7 @@ import { databaseError, describeError, isTimeout } from './database-errors.ts'
 import type { LocalConnection } from './embedded/server-answer.ts'
 import { NoPrimary, PrimaryWatch } from './primary-watch.ts'
 import type { ServerState } from './server-state.ts'
-import { type Server, serversOf } from './servers.ts'
+import { type Server, parseServers } from './servers.ts'
 import { urlProblem } from './url-problem.ts'
 
 const OLDEST_POSTGRES = 14
@@ -241,7 +241,7 @@ export async function connectDatabase(options: {
   readonly log: Log
 }): Promise<Database> {
   const { log } = options
-  const servers = serversOf(options.source, options.applicationName)
+  const servers = parseServers(options.source, options.applicationName)
   const watch = servers.length > 1 ? new PrimaryWatch({ servers, log }) : undefined
   const { config } = watch ? await firstPrimary(watch) : servers[0]
   const database = new Database({ config, log })

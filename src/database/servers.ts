@@ -21,7 +21,7 @@ export interface Server {
  * Returns the servers of a URL in its order, or the built-in server. Throws ConfigError, without
  * the URL, if it is invalid.
  */
-export function serversOf(
+export function parseServers(
   source: string | LocalConnection,
   applicationName: string,
 ): readonly [Server, ...Server[]] {

@@ -14,10 +14,10 @@ import {
   writePath,
 } from './path-text.ts'
 import { exists, moveTo, removeTree } from './changes.ts'
-import { entryOf } from './folder-listing.ts'
+import { describeEntry } from './folder-listing.ts'
 import { about, problemWith, type Verb } from './problems.ts'
 import type { BinEntry, Moved, Paths, Removal } from './protocol.ts'
-import { makeFolderIn, share, type Shared, sharedFolderOf, within } from './shared-folder.ts'
+import { makeFolderIn, share, type Shared, findSharedFolder, within } from './shared-folder.ts'
 
 /** Names in the bin are shortened to this, because the name of the file about them is longer. */
 const NAME_BYTES = 200
@@ -58,10 +58,10 @@ export class FileBin {
   /** Lists the bin of a folder's team or else of the home, and that of its file system, the last removed entry first. */
   async list({ near }: { readonly near?: string | undefined }): Promise<readonly BinEntry[]> {
     const folder = near === undefined ? undefined : readPath(near)
-    const shared = folder === undefined ? undefined : await sharedFolderOf(folder)
+    const shared = folder === undefined ? undefined : await findSharedFolder(folder)
     const bins = [shared === undefined ? this.#home : posix.join(shared.top, TEAM_BIN)]
     if (folder !== undefined) {
-      const other = await this.#binOf(folder, { create: false }).catch(() => undefined)
+      const other = await this.#findBin(folder, { create: false }).catch(() => undefined)
       if (other !== undefined && other.path !== this.#home) bins.push(other.path)
     }
     const lists = await Promise.all(bins.map((bin) => entriesOf(bin)))
@@ -98,7 +98,7 @@ export class FileBin {
   async put(path: Bytes): Promise<Bytes> {
     await about(path, 'access', () => lstat(onDisk(path)))
     const folder = posix.dirname(path)
-    const bin = (await sharedBinOf(folder)) ?? (await this.#binOf(folder, { create: true }))
+    const bin = (await sharedBinOf(folder)) ?? (await this.#findBin(folder, { create: true }))
     const own = bin.shared ? posix.join(await realPath(folder), posix.basename(path)) : path
     if (contains(own, bin.path)) {
       const message = `${shownText(path)} contains the bin, so it cannot be removed.`
@@ -138,7 +138,7 @@ export class FileBin {
   }
 
   /** Finds the bin for the entries of a folder. Throws BIN_MISSING if their file system can have none. */
-  async #binOf(folder: Bytes, { create }: { readonly create: boolean }): Promise<Bin> {
+  async #findBin(folder: Bytes, { create }: { readonly create: boolean }): Promise<Bin> {
     const { dev } = await about(folder, 'access', () => stat(onDisk(folder)))
     if (create) await prepare(this.#home).catch(() => undefined)
     const home = await stat(onDisk(this.#home)).catch(() => undefined)
@@ -161,7 +161,7 @@ export class FileBin {
 
 /** Returns the bin of the shared folder that a folder is in, and creates it. */
 async function sharedBinOf(folder: Bytes): Promise<Bin | undefined> {
-  const shared = await sharedFolderOf(folder)
+  const shared = await findSharedFolder(folder)
   if (shared === undefined) return undefined
   const path = posix.join(shared.top, TEAM_BIN)
   for (const name of ['files', 'info']) {
@@ -282,7 +282,7 @@ async function entriesOf(bin: Bytes): Promise<readonly BinEntry[]> {
     names.slice(0, MAX_ENTRIES).map(async (name) => {
       const known = await infoOf(posix.join(files, name)).catch(() => undefined)
       if (known === undefined) return []
-      const { kind, size, path } = await entryOf(files, name)
+      const { kind, size, path } = await describeEntry(files, name)
       const { from, removedAt } = known
       const shown = shownText(posix.basename(from))
       return [{ name: shown, path, kind, size, from: writePath(from), removedAt }]

@@ -6,7 +6,7 @@ import { PIN, withPinned } from '../system/files/pinned.ts'
 import { type Bytes, onDisk, readName, readPath, shownText, writePath } from './path-text.ts'
 import { about, problemWith } from './problems.ts'
 import type { NamedPath } from './protocol.ts'
-import { makeFolderIn, share, sharedFolderOf } from './shared-folder.ts'
+import { makeFolderIn, share, findSharedFolder } from './shared-folder.ts'
 
 /** File systems without hard links report one of these. Linux also refuses links to some files of other accounts. */
 const WITHOUT_LINKS = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK', 'EACCES'])
@@ -22,7 +22,7 @@ export class OtherFileSystem extends AtelierError {
 export async function createFolder(ask: { folder: string; name: string }): Promise<NamedPath> {
   const path = posix.join(readPath(ask.folder), readName(ask.name, { isDeep: true }))
   await about(path, 'create', async () => {
-    const shared = await sharedFolderOf(posix.dirname(path))
+    const shared = await findSharedFolder(posix.dirname(path))
     await makeFolderIn(shared, posix.dirname(path))
     await mkdir(onDisk(path))
     await share(shared, path)

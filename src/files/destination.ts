@@ -7,7 +7,7 @@ import { removeAbandoned } from './drafts.ts'
 import { type Bytes, contains, onDisk, realPath, shownText } from './path-text.ts'
 import { about } from './problems.ts'
 import type { Relocation } from './protocol.ts'
-import { type Crossing, type Shared, sharedFolderOf } from './shared-folder.ts'
+import { type Crossing, type Shared, findSharedFolder } from './shared-folder.ts'
 
 const NAME_BYTES = 255
 const EXTENSION = /(?<=.)(?:\.tar)?\.\w{1,10}$/
@@ -29,12 +29,12 @@ export async function destination(path: Bytes): Promise<Folder> {
   return {
     path,
     real: await about(path, 'access', () => realPath(path)),
-    shared: await sharedFolderOf(path),
+    shared: await findSharedFolder(path),
   }
 }
 
 export async function crossingOf(own: Bytes, folder: Folder): Promise<Crossing> {
-  return { leaves: await sharedFolderOf(posix.dirname(own)), enters: folder.shared }
+  return { leaves: await findSharedFolder(posix.dirname(own)), enters: folder.shared }
 }
 
 /** Resolves the links above an entry. Throws BAD_REQUEST if the entry contains the folder. */

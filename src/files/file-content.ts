@@ -37,7 +37,7 @@ export async function openContent(query: ContentQuery): Promise<FileContent> {
   }
   // A client that continues a download gets the whole file if it has changed.
   const isSame = query.ifRange === undefined || query.ifRange === headers.etag
-  const part = isSame ? partOf(query.range, total) : undefined
+  const part = isSame ? parseRange(query.range, total) : undefined
   if (part === 'outside') {
     await file.close()
     const range = { 'content-range': `bytes */${total}` }
@@ -71,7 +71,7 @@ async function openFile(path: Bytes): Promise<FileHandle> {
  * Returns the bytes that a Range header asks for; undefined for the whole file, which is also the right answer to several
  * ranges.
  */
-export function partOf(
+export function parseRange(
   range: string | undefined,
   size: number,
 ): { readonly from: number; readonly to: number } | 'outside' | undefined {

@@ -53,7 +53,7 @@ export class FolderListing {
       throw folderProblem(folder, error)
     })
     const page = names.slice(query.offset, query.offset + query.limit)
-    const entries = await inParts(page, ({ name }) => entryOf(folder, name))
+    const entries = await inParts(page, ({ name }) => describeEntry(folder, name))
     return {
       path: writePath(folder),
       parent: folder === '/' ? null : writePath(posix.dirname(folder)),
@@ -149,7 +149,7 @@ function compare(a: number | string, b: number | string): number {
 }
 
 /** Describes an entry. A link has the properties of its target, and those of its own if the target is missing. */
-export async function entryOf(folder: Bytes, name: Bytes): Promise<FileEntry> {
+export async function describeEntry(folder: Bytes, name: Bytes): Promise<FileEntry> {
   const own = await lstat(pathOf(folder, name)).catch(() => null)
   const isLink = own?.isSymbolicLink() === true
   const target = isLink ? await targetOf(folder, name) : own

@@ -11,7 +11,7 @@ import {
   ACL_NAMES,
   type AclKind,
   aclKindOf,
-  aclOf,
+  buildAcl,
   type Grants,
   grantsIn,
   plainAcl,
@@ -102,7 +102,7 @@ function shareWithTeam(acls: Acls, team: Bytes, path: Bytes): Promise<readonly B
         if (found.isFile() && mode & SET_IDS) chmodSync(pinned, mode & 0o777)
         acls.attributes.write(
           pinned,
-          aclOf(acls.kind, grants, { mode, isFolder: found.isDirectory() }),
+          buildAcl(acls.kind, grants, { mode, isFolder: found.isDirectory() }),
         )
       })
       // If the members have changed meanwhile, this walk may have undone that change.

@@ -28,9 +28,10 @@ export interface Crossing {
 }
 
 /** Returns the shared folder that a folder is in, or will be in once it exists. */
-export async function sharedFolderOf(folder: Bytes): Promise<Shared | undefined> {
+export async function findSharedFolder(folder: Bytes): Promise<Shared | undefined> {
   const real = await realPath(folder).catch(() => undefined)
-  if (real === undefined) return folder === '/' ? undefined : sharedFolderOf(posix.dirname(folder))
+  if (real === undefined)
+    return folder === '/' ? undefined : findSharedFolder(posix.dirname(folder))
   const chain: { readonly path: Bytes; readonly found: Stats | undefined }[] = []
   for (let path = real; chain.at(-1)?.path !== '/'; path = posix.dirname(path)) {
     chain.push({ path, found: await stat(onDisk(path)).catch(() => undefined) })

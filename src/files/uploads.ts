@@ -20,7 +20,7 @@ import { moveTo } from './changes.ts'
 import { PARTIAL, removeAbandoned } from './drafts.ts'
 import { about, problemWith } from './problems.ts'
 import type { UploadPart, UploadLocation } from './protocol.ts'
-import { makeFolderIn, share, sharedFolderOf } from './shared-folder.ts'
+import { makeFolderIn, share, findSharedFolder } from './shared-folder.ts'
 
 /**
  * The data reaches the disk before the file grows past a multiple of this, in bytes. So everything before the last
@@ -94,7 +94,7 @@ export class Uploads {
     const { offset, size, replace } = part
     if (replace === false) await requireFree(target)
     const folder = posix.dirname(partial)
-    const shared = await sharedFolderOf(folder)
+    const shared = await findSharedFolder(folder)
     if (offset === 0) {
       await about(folder, 'create', () => makeFolderIn(shared, folder))
       await this.#tidy(folder)

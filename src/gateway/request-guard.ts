@@ -222,18 +222,18 @@ function hostOf(url: string, like = url): string | undefined {
 /** Returns `browserAddress` with the current routing. */
 export function browserRedirects(
   config: Pick<Config, 'routing'>,
-  cluster: Parameters<typeof routingOf>[1],
+  cluster: Parameters<typeof resolveRouting>[1],
 ): (request: IncomingMessage) => string | undefined {
   const { app_domain: domain } = config.routing
   return (request) =>
     // Every node serves the own addresses of web apps.
     appOfHost(request.headers.host, domain) === undefined
-      ? browserAddress(request, routingOf(config, cluster))
+      ? browserAddress(request, resolveRouting(config, cluster))
       : undefined
 }
 
 /** Determines the address for browsers from the configuration and the known nodes. */
-export function routingOf(
+export function resolveRouting(
   config: Pick<Config, 'routing'>,
   { membership, nodes }: { membership: Pick<Membership, 'local'>; nodes: Pick<KnownNodes, 'all'> },
 ): Routing {

@@ -116,7 +116,7 @@ export function interfaceAddresses(withLoopback = false): readonly string[] {
 }
 
 /** Resolves a host to IP addresses on this server; empty if that fails. */
-export async function addressesOf(host: string): Promise<readonly string[]> {
+export async function resolveHost(host: string): Promise<readonly string[]> {
   const found = await lookup(host.replace(/^\[(.*)\]$/, '$1'), { all: true }).catch(() => [])
   return found.map(({ address }) => address)
 }

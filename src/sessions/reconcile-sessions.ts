@@ -20,7 +20,7 @@ import { isSaving, type Save, savingSentence, withReport } from './workspace-sav
 import type { Task } from '../system/task.ts'
 import { willResume } from './maintenance-stops.ts'
 import { afterServerFailure } from './server-failures.ts'
-import { startFailureOf, withFirstTry } from './start-failure.ts'
+import { toStartFailure, withFirstTry } from './start-failure.ts'
 
 /** A session that has waited this long for its job does not start any more, in ms. */
 const START_WITHIN_MS = 12 * 3_600_000
@@ -176,7 +176,7 @@ export class ReconcileSessions implements Task {
       if (step.withLog && !isFinalStatus(step.withLog.status)) {
         await this.#deps.jobs.end(step.withLog, 'kill', session)
       }
-      const failure = startFailureOf(step)
+      const failure = toStartFailure(step)
       if (failure && (await this.#deps.starts?.retry(session, failure))) return
       await this.#write(session, {
         state: step.state,

@@ -3,7 +3,7 @@ import type { Step } from './next-step.ts'
 import type { Session, StartFailure } from './session.ts'
 
 /** Returns the failure with which a step ends a start, if the start could succeed on another node. */
-export function startFailureOf(step: Step): StartFailure | undefined {
+export function toStartFailure(step: Step): StartFailure | undefined {
   if (step.do !== 'set' || step.withLog === undefined || step.reason === null) return undefined
   const { reason, reasonCode, withLog: job } = step
   // After a failover, a session that its owner has stopped may be Starting again.

@@ -5,7 +5,7 @@
 const ANY: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::': '::1' }
 
 /** Returns the URL at which this machine reaches a server that listens on `host` and `port`. */
-export function addressOf(host: string, port: number): string {
+export function formatAddress(host: string, port: number): string {
   const name = ANY[host] ?? host
   return `http://${name.includes(':') ? `[${name}]` : name}:${port}`
 }

@@ -1,6 +1,6 @@
 import type { Config } from '../config.ts'
 import { isMultiUser } from '../config/session-users.ts'
-import { addressOf } from './address.ts'
+import { formatAddress } from './address.ts'
 import { findInstance, neverRan, type Instance } from './instance-file.ts'
 
 /**
@@ -56,6 +56,6 @@ function required(user: string | undefined): string {
 }
 
 function nodeAddress({ server }: Config): string {
-  if (server.port !== 0) return addressOf(server.host, server.port)
+  if (server.port !== 0) return formatAddress(server.host, server.port)
   throw new Error('server.port is 0, so the port of the node is unknown. Set a fixed port.')
 }

@@ -4,7 +4,7 @@ import { readClusterKey } from '../auth/cluster-key.ts'
 import { type Config, dataPaths } from '../config.ts'
 import { isMultiUser } from '../config/session-users.ts'
 import { errorMessage } from '../errors.ts'
-import { addressOf } from './address.ts'
+import { formatAddress } from './address.ts'
 import { Balancer } from './balancer.ts'
 import { writeInstance } from './instance-file.ts'
 import { nodeIdentity, type NodeIdentity } from './node-identity.ts'
@@ -71,7 +71,7 @@ export async function startCluster(context: StartContext, count: number): Promis
     // The balancer starts first, to report a taken port at once, and stops last, because the nodes' last responses go
     // through it.
     const own = await balancer.listen({ host, port: port === 0 ? any : port })
-    const address = addressOf(host, own.port)
+    const address = formatAddress(host, own.port)
     stops.push(() => balancer.stop())
     const url = await superviseDatabase(context, stops)
     const config = () => ({ ...withUser(), database: { url } })
@@ -124,7 +124,7 @@ async function runNodes(
 }
 
 function sayNode({ print }: StartContext, name: string, { port, pid, isFirst }: ReadyNode): void {
-  const address = addressOf(LOOPBACK, port)
+  const address = formatAddress(LOOPBACK, port)
   const how = isFirst ? 'is ready' : 'has restarted'
   print(`  ${name} ${how} at ${address}, process ${pid}`, { node: name, address, pid })
 }

@@ -3,7 +3,7 @@ import { CGROUPS_FIX, configuredLimits } from '../config/configured-limits.ts'
 import { expiryWarning } from '../gateway/certificate-pair.ts'
 import { ownCgroupPaths, unenforcedLimits } from '../launcher/plugins/local/cgroup-places.ts'
 import { unenforcedSentence } from '../launcher/unenforced-limits.ts'
-import { addressOf } from './address.ts'
+import { formatAddress } from './address.ts'
 import { writeInstance } from './instance-file.ts'
 import { Listener } from './listener.ts'
 import { nodeIdentity } from './node-identity.ts'
@@ -34,7 +34,7 @@ export async function startAtelier(context: StartContext): Promise<void> {
     const config = () => ({ ...withUser(), database: { url } })
     const onReady = ({ isFirst, port, signInToken }: ReadyNode) => {
       if (!isFirst) return
-      const address = addressOf(live.config.server.host, port)
+      const address = formatAddress(live.config.server.host, port)
       writeInstance(config(), { address, databaseUrl: url, user })
       sayReady(context, publicAddress(live.config, address), signInToken)
       for (const warning of warnings) if (warning !== undefined) print(`Warning: ${warning}`)

@@ -1,6 +1,6 @@
 import { AtelierError } from '../errors.ts'
 import type { TeamReport } from '../launcher/service/team-folders.ts'
-import { grantOf, type Member } from './team.ts'
+import { toGrant, type Member } from './team.ts'
 import type { TeamDeps } from './team-parts.ts'
 
 /** Proxies usually end a request after a minute. */
@@ -19,7 +19,7 @@ export async function planAdoption(
   { name, owner, withFiles }: { name: string; owner: Member; withFiles: boolean },
 ): Promise<AdoptionPlan> {
   const signal = AbortSignal.timeout(PREVIEW_MS)
-  const grants = [grantOf(owner)]
+  const grants = [toGrant(owner)]
   let report: TeamReport | undefined
   try {
     for await (report of order({ operation: 'preview', name, grants, isAdopting: true }, signal)) {

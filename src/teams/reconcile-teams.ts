@@ -4,7 +4,7 @@ import { asAtelierError } from '../errors.ts'
 import { emptyReport } from '../launcher/service/team-folders.ts'
 import type { Log } from '../log.ts'
 import type { Task } from '../system/task.ts'
-import { orderOf, stateOf, type Team, type TeamRole, desiredStateKey } from './team.ts'
+import { toOrder, stateOf, type Team, type TeamRole, desiredStateKey } from './team.ts'
 import type { TeamDeps } from './team-parts.ts'
 import { orderNow } from './teams.ts'
 
@@ -96,7 +96,7 @@ export class ReconcileTeams implements Task {
     let last = emptyReport()
     try {
       await store.note(team, last)
-      for await (last of order(orderOf(team), signal)) {
+      for await (last of order(toOrder(team), signal)) {
         if (last.isDone) break
         await store.note(team, last)
         if (await hasChanged()) break

@@ -60,14 +60,14 @@ export interface TeamStore {
 }
 
 /** Returns the order that makes the folder match the team. */
-export function orderOf({ name, members, asker, mayCopy, isAdopting }: Team): TeamOrder {
-  const grants = members.filter(({ isAbsent }) => !isAbsent).map(grantOf)
-  const absent = members.filter(({ isAbsent }) => isAbsent).map(grantOf)
+export function toOrder({ name, members, asker, mayCopy, isAdopting }: Team): TeamOrder {
+  const grants = members.filter(({ isAbsent }) => !isAbsent).map(toGrant)
+  const absent = members.filter(({ isAbsent }) => isAbsent).map(toGrant)
   return { operation: 'apply', name, grants, absent, asker, mayCopy, isAdopting }
 }
 
 /** Returns a member as an entry of an order. */
-export function grantOf({ name, id, role }: Member) {
+export function toGrant({ name, id, role }: Member) {
   return { isGroup: name.startsWith('@'), id, canWrite: role !== 'reader' }
 }
 
@@ -78,7 +78,7 @@ export function ownersOf({ members }: Team): readonly Member[] {
 
 /** Returns a text that changes whenever the folder needs a new order. */
 export function desiredStateKey(team: Team): string {
-  return JSON.stringify([team.repairs, orderOf(team).grants])
+  return JSON.stringify([team.repairs, toOrder(team).grants])
 }
 
 /** Returns whether the folder matches the team. */

@@ -20,7 +20,7 @@ import { SETTINGS_KEY, SettingsStore } from './settings/settings-store.ts'
 import { ErrorBoundary } from './shell/error-boundary.tsx'
 import { rememberNext } from './sign-in/remembered-next.ts'
 import { SignInNews } from './sign-in/sign-in-news.ts'
-import { reasonOf, type SignInReason } from './sign-in/sign-in-reason.ts'
+import { parseSignInReason, type SignInReason } from './sign-in/sign-in-reason.ts'
 import { SiteTheme } from './site/site-theme.tsx'
 
 const queries = new QueryClient({
@@ -85,7 +85,7 @@ function show(reason: SignInReason | null): void {
 function reasonHere(): SignInReason | null {
   const state: unknown = window.history.state
   return typeof state === 'object' && state !== null && 'reason' in state
-    ? reasonOf(state.reason)
+    ? parseSignInReason(state.reason)
     : null
 }
 

@@ -20,7 +20,7 @@ import type { Log } from '../log.ts'
 import { checkCluster, checkOthers, JoinError, type OwnFacts } from '../nodes/node-checks.ts'
 import { type ClusterRow, type NodeStore, PROTOCOL } from '../nodes/cluster-node.ts'
 import {
-  addressesOf,
+  resolveHost,
   chooseGossipAddress,
   interfaceAddresses,
   ownUrl,
@@ -241,7 +241,7 @@ async function findOwnUrl(deps: JoinDeps, nodes: KnownNodes): Promise<string> {
     scheme: schemeOf(config),
     hostname: host,
     interfaces: interfaceAddresses(),
-    resolved: [await addressesOf(host), ...(await deps.resolvedByPeers(nodes))],
+    resolved: [await resolveHost(host), ...(await deps.resolvedByPeers(nodes))],
     toDatabase: await deps.toDatabase(),
   })
   if (config.peer.port === undefined) checkOwnUrl(url, deps.files.certificate)
@@ -263,7 +263,7 @@ function plainUrl(config: Config): string {
 async function gossipPlaceOf(config: Config, url: string) {
   return chooseGossipAddress({
     configured: config.gossip.host,
-    reached: await addressesOf(new URL(url).hostname),
+    reached: await resolveHost(new URL(url).hostname),
     interfaces: interfaceAddresses(true),
   })
 }

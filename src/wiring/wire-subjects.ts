@@ -1,4 +1,4 @@
-import { addressOf } from '../supervisor/address.ts'
+import { formatAddress } from '../supervisor/address.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 import { NodeServers } from './servers.ts'
 import type { NodeControls, Subject } from './subject.ts'
@@ -58,7 +58,7 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
   const { clientOf, isFromPeer } = clients
   const servers = new NodeServers({ live, log, files, clients })
   const { host } = live.config.server
-  const address = () => addressOf(host, servers.port)
+  const address = () => formatAddress(host, servers.port)
   const launcherSubject = wireLauncher(opened, {
     async beforeSubmit(user): Promise<void> {
       await signIn.assigned?.prepare(user)

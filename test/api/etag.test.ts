@@ -3,7 +3,7 @@ import {
   etagOf,
   etagsHeader,
   namesVersion,
-  preconditionOf,
+  parsePrecondition,
 } from '../../src/api/sessions/session-json.ts'
 import { fingerprintOf, idempotencyKey } from '../../src/api/request-fields.ts'
 import { session } from '../fixtures/sessions/session.ts'
@@ -28,9 +28,9 @@ t.test('reads versions from an ETag header', (t) => {
     t.equal(namesVersion(header, 7), names7, header)
   }
   t.equal(etagOf({ version: 7 }), '"7"')
-  t.equal(preconditionOf(undefined), undefined)
-  t.equal(preconditionOf('"7"')?.(session({ version: 7 })), true)
-  t.equal(preconditionOf('"7"')?.(session({ version: 8 })), false)
+  t.equal(parsePrecondition(undefined), undefined)
+  t.equal(parsePrecondition('"7"')?.(session({ version: 7 })), true)
+  t.equal(parsePrecondition('"7"')?.(session({ version: 8 })), false)
   t.end()
 })
 

@@ -1,6 +1,11 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import t from 'tap'
-import { clientOf, forwardedHost, identifyClients, proxiedUser } from '../../src/auth/clients.ts'
+import {
+  identifyClient,
+  forwardedHost,
+  identifyClients,
+  proxiedUser,
+} from '../../src/auth/clients.ts'
 import type { Config } from '../../src/config.ts'
 import { addressesIn } from '../../src/config/networks.ts'
 
@@ -8,7 +13,7 @@ const isTrusted = addressesIn(['127.0.0.0/8', '::1', '10.0.0.0/24', 'fd00::/8'])
 
 const from = (remoteAddress: string, headers: IncomingHttpHeaders, encrypted = false) => {
   const socket = { remoteAddress, ...(encrypted && { encrypted }) } as IncomingMessage['socket']
-  const { address, scheme } = clientOf({ headers, socket }, undefined, isTrusted)
+  const { address, scheme } = identifyClient({ headers, socket }, undefined, isTrusted)
   return `${scheme} ${address}`
 }
 
@@ -62,7 +67,7 @@ t.test('uses the client that another node reports in a forwarded request', async
   const client = { address: '198.51.100.7', scheme: 'https' } as const
   const headers = { 'x-forwarded-for': '1.1.1.1', 'x-forwarded-proto': 'http' }
   const socket = { remoteAddress: '10.0.0.5' } as IncomingMessage['socket']
-  t.same(clientOf({ headers, socket }, { client }, isTrusted), client)
+  t.same(identifyClient({ headers, socket }, { client }, isTrusted), client)
 })
 
 t.test('accepts only a valid host in X-Forwarded-Host', async (t) => {
@@ -157,7 +162,11 @@ t.test('both kinds of proxies and other nodes can report the client', async (t) 
     const seen = [clients.clientOf(each).address, clients.isSecure(each), clients.isFromPeer(each)]
     t.strictSame(seen, wanted, `from ${each.socket.remoteAddress}`)
   }
-  t.equal(clientOf(requestFrom('10.0.0.5', proxied)).address, '10.0.0.5', 'no proxy by default')
+  t.equal(
+    identifyClient(requestFrom('10.0.0.5', proxied)).address,
+    '10.0.0.5',
+    'no proxy by default',
+  )
 })
 
 t.test('only a connection from auth.proxied_from names a user', async (t) => {

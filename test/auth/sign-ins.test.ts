@@ -302,7 +302,7 @@ t.test('the cookie needs its __Host- name where other hosts could set the plain 
 t.test('an old cookie does not shorten a sign-in that is in use', async (t) => {
   const world = new World()
   const request = await world.begin('ann')
-  const signIn = await world.signIns.signInOf(request)
+  const signIn = await world.signIns.findSignIn(request)
   if (signIn === undefined) throw new Error('not signed in')
   world.ahead = HOUR
   world.signIns.used(signIn)

@@ -4,12 +4,12 @@ import {
   parseGpus,
   parseMemory,
   type ResourceFlags,
-  resourcesOf,
+  toResourceFields,
   withResources,
 } from '../../src/cli/options/resource-flags.ts'
 
 const read = (line: string) =>
-  resourcesOf(
+  toResourceFields(
     withResources(new Command(), 'job')
       .parse(line.split(' ').filter(Boolean), { from: 'user' })
       .opts<ResourceFlags>(),

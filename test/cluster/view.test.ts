@@ -1,6 +1,6 @@
 import t from 'tap'
 import type { Update } from '../../cluster/messages.ts'
-import { changesBetween, syncTargets, viewOf } from '../../cluster/view.ts'
+import { changesBetween, syncTargets, toView } from '../../cluster/view.ts'
 
 function record(
   name: string,
@@ -34,19 +34,19 @@ t.test('the record of an address determines the state of its member', async (t) 
     ['died while leaving', record('a', { state: 2, going: 1 }), 'failed'],
     ['left as announced', record('a', { state: 2, going: 2 }), undefined],
   ] as const) {
-    t.equal(viewOf([given]).get('a')?.state, expected, what)
+    t.equal(toView([given]).get('a')?.state, expected, what)
   }
 })
 
 t.test('if several addresses share a name, the latest live one counts', async (t) => {
   const old = record('a', { host: '10.0.0.1:1', startedAt: 1 })
   const recent = record('a', { host: '10.0.0.2:1', startedAt: 2 })
-  const address = (...records: readonly Update[]) => viewOf(records).get('a')?.address
+  const address = (...records: readonly Update[]) => toView(records).get('a')?.address
   t.equal(address(old, recent), '10.0.0.2:1', 'the address that started later')
   t.equal(address(recent, old), '10.0.0.2:1')
   t.equal(address(old, { ...recent, state: 2 }), '10.0.0.1:1', 'the one that has not failed')
   t.equal(address({ ...old, state: 1 }, { ...recent, state: 2 }), '10.0.0.1:1')
-  t.equal(viewOf([{ ...old, state: 2 }, record('a', { startedAt: 3, state: 2, going: 2 })]).size, 0)
+  t.equal(toView([{ ...old, state: 2 }, record('a', { startedAt: 3, state: 2, going: 2 })]).size, 0)
 })
 
 t.test('the differences between two views become events', async (t) => {
@@ -75,7 +75,7 @@ t.test('the differences between two views become events', async (t) => {
     ['is forgotten after its death', failed, [], []],
     ['one leaves and another joins', alive, [record('b')], ['leave', 'join']],
   ] as const) {
-    const events = changesBetween(viewOf(before), viewOf(after)).map(({ event }) => event)
+    const events = changesBetween(toView(before), toView(after)).map(({ event }) => event)
     t.same(events, expected, what)
   }
 })

@@ -6,7 +6,7 @@ import { chooseSessionAccount } from '../../src/system/accounts/accounts.ts'
 import {
   loginFlags,
   type LoginFlags,
-  loginOf,
+  toLogin,
   withLoginFlags,
 } from '../../src/cli/plugins/login-flags.ts'
 import { endpointsOf } from '../../src/auth/oauth/oauth-client.ts'
@@ -20,7 +20,7 @@ import { versionPaths } from '../../src/ides/environments/versions.ts'
 import { versionsScript } from '../../src/ides/environments/versions-script.ts'
 import { allowedWords, commandChoices } from '../../src/jobs/requests/allowed-commands.ts'
 import { seedsOf } from '../../src/nodes/known-nodes.ts'
-import { routingOf } from '../../src/gateway/request-guard.ts'
+import { resolveRouting } from '../../src/gateway/request-guard.ts'
 import { ExternalClusters } from '../../src/launcher/external-clusters.ts'
 import { launcherClusters, type PluginHost } from '../../src/config/launcher-clusters.ts'
 import { memberOf } from '../cluster/cluster-of.ts'
@@ -66,7 +66,7 @@ const customPlacement = (t: Test, script: string, ...settings: string[]) => {
 }
 
 const routing = (...settings: string[]) =>
-  routingOf(configOf(...settings), {
+  resolveRouting(configOf(...settings), {
     membership: { local: memberOf('node-1') },
     nodes: { all: () => [] },
   })
@@ -76,7 +76,7 @@ const loginConfigured = (setting: string) => {
   const command = withLoginFlags(new Command()).parse(loginFlags(configOf(setting)), {
     from: 'user',
   })
-  return loginOf(command.opts<LoginFlags>(), '/usr/bin/node')
+  return toLogin(command.opts<LoginFlags>(), '/usr/bin/node')
 }
 
 const subjectsOf = (...settings: string[]) => unstartedNode(...settings).subjects

@@ -3,7 +3,7 @@ import { loadConfig } from '../../src/config/load.ts'
 import { ConfigError } from '../../src/config.ts'
 import {
   launcherClusters,
-  positConfOf,
+  toPositConf,
   type PluginHost,
 } from '../../src/config/launcher-clusters.ts'
 import { strictly } from '../fixtures/strictly.ts'
@@ -117,7 +117,7 @@ t.test('with another default cluster, this server runs no sessions itself', asyn
 })
 
 t.test("launcher.conf has Posit's format", async (t) => {
-  const conf = positConfOf(hostOf('Local.type=local', 'Slurm.exe=/p', 'Slurm.config_file=/c'))
+  const conf = toPositConf(hostOf('Local.type=local', 'Slurm.exe=/p', 'Slurm.config_file=/c'))
   const sections = conf.split('\n\n').map((section) => section.trim().split('\n'))
   t.match(sections[1]?.[0], '[server]')
   t.ok(sections[1]?.includes('server-user=atelier'))

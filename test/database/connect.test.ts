@@ -5,7 +5,7 @@ import { ConfigError } from '../../src/config.ts'
 import type { Log } from '../../src/log.ts'
 import { awaitDatabase } from '../../src/database/await-database.ts'
 import { assertServerFits, connectDatabase } from '../../src/database/connect.ts'
-import { serversOf } from '../../src/database/servers.ts'
+import { parseServers } from '../../src/database/servers.ts'
 import { authority } from '../fixtures/network/authority.ts'
 import { database } from '../fixtures/database.ts'
 import { silent } from '../fixtures/silent-log.ts'
@@ -190,7 +190,7 @@ t.test('the error for an invalid URL does not contain the URL', async (t) => {
     'postgres://me:s3cret@a,b/x?sslrootcert=/no/such/file',
   ]) {
     try {
-      serversOf(url, applicationName)
+      parseServers(url, applicationName)
       t.fail(url)
     } catch (error) {
       t.ok(error instanceof ConfigError)

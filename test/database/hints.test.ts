@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import assert from 'node:assert/strict'
 import { fc } from '../fixtures/properties.ts'
 import t, { type Test } from 'tap'
-import { serversOf } from '../../src/database/servers.ts'
+import { parseServers } from '../../src/database/servers.ts'
 import { type Hint, HintListener, parseHint, sendHint } from '../../src/database/hints.ts'
 import { PostgresSessionStore } from '../../src/database/stores/sessions/session-store.ts'
 import type { NewSession } from '../../src/sessions/session-store.ts'
@@ -133,7 +133,7 @@ t.test('a closed listener closes its connection and does not reconnect', async (
 })
 
 function listener(t: Test, host: string, port = 5432) {
-  const [{ config }] = serversOf({ ...server.connection, host, port }, listenerName)
+  const [{ config }] = parseServers({ ...server.connection, host, port }, listenerName)
   const hints = new HintListener({ config, log: silent })
   t.teardown(() => hints.close())
   const heard = {

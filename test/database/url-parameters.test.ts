@@ -1,7 +1,7 @@
 import t from 'tap'
-import { serversOf } from '../../src/database/servers.ts'
+import { parseServers } from '../../src/database/servers.ts'
 
-const servers = (rest: string) => serversOf(`postgres://ann:sesame@${rest}`, 'test')
+const servers = (rest: string) => parseServers(`postgres://ann:sesame@${rest}`, 'test')
 
 t.test('refuses by name each parameter that the driver would ignore', async (t) => {
   for (const [rest, message] of [

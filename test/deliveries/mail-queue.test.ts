@@ -6,7 +6,7 @@ import { PostgresMailStore } from '../../src/database/stores/deliveries/mail-sto
 import { mailedEnds } from '../../src/database/stores/jobs/mailed-ends.ts'
 import { PostgresScheduleStore } from '../../src/database/stores/jobs/schedule-store.ts'
 import { PostgresUserChanges } from '../../src/database/stores/users/user-changes.ts'
-import { identityOf } from '../../src/auth/openid/identity.ts'
+import { parseIdentity } from '../../src/auth/openid/identity.ts'
 import { mailQueue } from '../../src/deliveries/mail/deliver-mail.ts'
 import type { NewMail } from '../../src/deliveries/mail/mail.ts'
 import { Outbox } from '../../src/deliveries/mail/outbox.ts'
@@ -160,7 +160,7 @@ t.test(
     const rules = { user: 'name', domains: [], trustsPlainNames: false, groups: [] }
     const signIn = (email_verified: boolean) =>
       new PostgresOpenIdUsers({ database }).save(
-        identityOf({ name: 'ann', email: 'a@example.net', email_verified }, rules),
+        parseIdentity({ name: 'ann', email: 'a@example.net', email_verified }, rules),
       )
     await signIn(false)
     t.equal(await outbox.addressOf('ann'), 'ann@example.com')

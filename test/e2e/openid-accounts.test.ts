@@ -63,7 +63,7 @@ async function startSignIn(t: Test, ...settings: readonly string[]) {
     const { url, cookies } = await begin()
     const query = new URL(await new PlainBrowser().signInAt(provider, url, user)).searchParams
     const cookie = cookies.map((each) => each.split(';', 1)[0]).join('; ')
-    const attempt = await openId.attemptOf({ headers: { cookie }, secure: false }, query)
+    const attempt = await openId.findAttempt({ headers: { cookie }, secure: false }, query)
     if (attempt === undefined) throw new Error('the attempt is unknown')
     const { identity, idToken } = await openId.finish(attempt, query)
     await claims.save(identity)

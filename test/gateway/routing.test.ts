@@ -1,6 +1,6 @@
 import t from 'tap'
 import type { Config } from '../../src/config.ts'
-import { routingOf } from '../../src/gateway/request-guard.ts'
+import { resolveRouting } from '../../src/gateway/request-guard.ts'
 import { memberOf } from '../cluster/cluster-of.ts'
 import { nodeView } from '../fixtures/node.ts'
 
@@ -15,7 +15,7 @@ const seenBy = (name: string) => ({
   nodes: { all: () => rows },
 })
 const single = { mode: 'single-node' as const }
-const routed = (routing: Config['routing'], by: string) => routingOf({ routing }, seenBy(by))
+const routed = (routing: Config['routing'], by: string) => resolveRouting({ routing }, seenBy(by))
 
 t.test('in single-node mode, browsers go to the first node of the cluster', async (t) => {
   t.match(routed(single, 'node-1'), { isPublicNode: false, publicUrl: 'http://two:2' })

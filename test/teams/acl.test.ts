@@ -1,5 +1,5 @@
 import t from 'tap'
-import { aclOf, type Grants, grantsIn } from '../../src/teams/folder/acl.ts'
+import { buildAcl, type Grants, grantsIn } from '../../src/teams/folder/acl.ts'
 import { fc } from '../fixtures/properties.ts'
 
 const [READ_DATA, WRITE_DATA, APPEND_DATA, DELETE_CHILD] = [0x1, 0x2, 0x4, 0x40]
@@ -13,7 +13,7 @@ const grants = fc.uniqueArray(
   { selector: ({ isGroup, id }) => `${isGroup}${id}` },
 )
 const folderAcl = (kind: 'posix' | 'nfs4', all: Grants) =>
-  aclOf(kind, all, { mode: 0, isFolder: true })[0]?.[1] ?? Buffer.of()
+  buildAcl(kind, all, { mode: 0, isFolder: true })[0]?.[1] ?? Buffer.of()
 
 /** Decides as a server with native NFS 4 ACLs: the first entry that matches and has the permission counts. */
 function allows(acl: Buffer, user: { uid: number; gids: number[] }, permission: number): boolean {

@@ -4,7 +4,7 @@ import { type Entry, entryStep } from '../../src/teams/folder/entry-step.ts'
 import { HardLinks } from '../../src/teams/folder/hard-links.ts'
 import {
   type Member,
-  orderOf,
+  toOrder,
   roleIn,
   stateOf,
   type Team,
@@ -38,8 +38,8 @@ t.test("a user's own role wins, then the highest of the groups", async (t) => {
 t.test('a member whose account is gone has no role and no entry', async (t) => {
   const team = teamOf(member('ann', 'owner', true), member('@lab', 'reader'))
   t.equal(roleIn(team, 'ann', []), null)
-  t.strictSame(orderOf(team).grants, [{ isGroup: true, id: 7, canWrite: false }])
-  t.strictSame(orderOf(team).absent, [{ isGroup: false, id: 7, canWrite: true }])
+  t.strictSame(toOrder(team).grants, [{ isGroup: true, id: 7, canWrite: false }])
+  t.strictSame(toOrder(team).absent, [{ isGroup: false, id: 7, canWrite: true }])
   t.match(teamJson('/', { team, role: null }).note, 'This team has no owner.')
 })
 

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { detailsSchema } from '../../audit/audit-entry.ts'
 import { ACTION_FILTERS } from '../../audit/audit-event.ts'
 import type { AuditStore } from '../../audit/audit-store.ts'
-import { pageOf, textOrNull, time } from '../answer-fields.ts'
+import { pageResponse, textOrNull, time } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 import { reachedUsers } from '../others.ts'
 import { queryInteger, readCursor, writeCursor } from '../request-fields.ts'
@@ -55,7 +55,7 @@ const listAudit = {
     limit: queryInteger(1, 200, 50).describe('Maximum number of items.'),
     cursor: z.string().max(500).optional().describe('The `next` value of the previous page.'),
   },
-  responses: { 200: pageOf(entryResponse) },
+  responses: { 200: pageResponse(entryResponse) },
 } as const
 
 const exportAudit = {

@@ -1,7 +1,7 @@
 import type Router from '@koa/router'
 import type { Context } from 'koa'
 import { usesSource } from '../../config/tables/credentials-table.ts'
-import { discoveryOf, DOCUMENTS, issuerOf } from '../../credentials/issuer/issuer.ts'
+import { discoveryDocument, DOCUMENTS, issuerOf } from '../../credentials/issuer/issuer.ts'
 import { AtelierError } from '../../errors.ts'
 import type { CredentialDeps } from './credentials.ts'
 
@@ -15,7 +15,7 @@ export function runRoutes(router: Router, deps: CredentialDeps): void {
   }
   router.get(
     `/credentials${DOCUMENTS.discovery}`,
-    publish(() => discoveryOf(issuerOf(live.config))),
+    publish(() => discoveryDocument(issuerOf(live.config))),
   )
   router.get(
     `/credentials${DOCUMENTS.keys}`,

@@ -41,7 +41,7 @@ export function jobDownloadRoutes(api: Api, { jobFor, jobFiles }: JobOutputAcces
     const headers = {
       'Cache-Control': 'no-store',
       'Content-Length': String(length),
-      ...(query.download === 'true' && { 'Content-Disposition': dispositionOf(job) }),
+      ...(query.download === 'true' && { 'Content-Disposition': contentDisposition(job) }),
     }
     const content =
       reader === undefined
@@ -59,7 +59,7 @@ export function jobDownloadRoutes(api: Api, { jobFor, jobFiles }: JobOutputAcces
  * Builds the header that names a downloaded file after the job. Only plain letters of the job's
  * name are kept.
  */
-export function dispositionOf({ id, name }: NamedJob): string {
+export function contentDisposition({ id, name }: NamedJob): string {
   const plain = name
     .normalize('NFKD')
     .replaceAll(/[^A-Za-z0-9._-]+/g, '-')

@@ -2,7 +2,7 @@ import { bodyParser } from '@koa/bodyparser'
 import { z } from 'zod'
 import type { Jobs, SubmittedJob } from '../../jobs/jobs.ts'
 import { isFinalJob, JOB_STATES, type WorkbenchJob } from '../../jobs/workbench-job.ts'
-import { pageOf } from '../answer-fields.ts'
+import { pageResponse } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 import { unreadableBody } from '../middleware.ts'
 import {
@@ -60,7 +60,7 @@ const listJobs = {
     cursor: z.string().max(500).optional().describe('The `next` value of the previous page.'),
   },
   errors: ['ADMINISTRATORS_ONLY'],
-  responses: { 200: pageOf(jobResponse) },
+  responses: { 200: pageResponse(jobResponse) },
 } as const
 
 const submitted = {

@@ -7,7 +7,7 @@ import { checkChoice, type ClusterChoiceDeps } from './cluster-choices.ts'
 import {
   etagOf,
   etagsHeader,
-  preconditionOf,
+  parsePrecondition,
   sessionResponse,
   type SessionExtras,
   sessionJson,
@@ -73,7 +73,7 @@ const moveSession = {
 export function restartRoutes(api: Api, deps: RestartDeps): void {
   const { sessions, extras } = deps
   api.add('sessions', restartSession, async ({ user, origin, params, headers }) => {
-    const only = preconditionOf(headers['if-match'])
+    const only = parsePrecondition(headers['if-match'])
     const { state, cluster, options } = await sessions.findSession(user, params.id)
     if (isFinal(state) && (cluster !== null || options !== null)) {
       await checkChoice(user, 'sessions', { cluster, options }, deps)

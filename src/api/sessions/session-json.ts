@@ -289,6 +289,6 @@ export function namesVersion(header: string, version: number): boolean {
 }
 
 /** Converts If-Match to a precondition for a session; undefined without the header. */
-export function preconditionOf(ifMatch: string | undefined): Precondition | undefined {
+export function parsePrecondition(ifMatch: string | undefined): Precondition | undefined {
   return ifMatch === undefined ? undefined : ({ version }) => namesVersion(ifMatch, version)
 }

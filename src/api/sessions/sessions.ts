@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import { z } from 'zod'
-import { pageOf } from '../answer-fields.ts'
+import { pageResponse } from '../answer-fields.ts'
 import { SESSION_SORTS, sessionPage } from './session-page.ts'
 import { isFinal, type Session, SESSION_STATES } from '../../sessions/session.ts'
 import { ideName } from './ide-name.ts'
@@ -34,7 +34,7 @@ import {
   etagOf,
   etagsHeader,
   namesVersion,
-  preconditionOf,
+  parsePrecondition,
 } from './session-json.ts'
 
 export interface SessionDeps extends ClusterChoiceDeps {
@@ -67,7 +67,7 @@ const listSessions = {
     cursor: z.string().max(500).optional().describe('The `next` value of the previous page.'),
   },
   errors: ['ADMINISTRATORS_ONLY'],
-  responses: { 200: pageOf(sessionResponse) },
+  responses: { 200: pageResponse(sessionResponse) },
 } as const
 
 const startSession = {
@@ -221,13 +221,13 @@ export function sessionRoutes(api: Api, deps: SessionDeps): void {
   })
 
   api.add('sessions', renameSession, async ({ user, params, headers, body }) => {
-    const only = preconditionOf(headers['if-match'])
+    const only = parsePrecondition(headers['if-match'])
     return { status: 200, ...shown(await sessions.renameSession(user, params.id, body, only)) }
   })
 
   api.add('sessions', stopSession, async (request) => {
     const { params, query, headers } = request
-    const only = preconditionOf(headers['if-match'])
+    const only = parsePrecondition(headers['if-match'])
     const session =
       (await amongAll(request, () => sessions.lookUp(params.id))) ??
       (await sessions.findSession(request.user, params.id))

@@ -1,14 +1,14 @@
 import type { Context } from 'koa'
 import { z } from 'zod'
 import type { Audit } from '../../audit/audit-event.ts'
-import { reasonOf } from '../../auth/openid/failures.ts'
+import { describeFailure } from '../../auth/openid/failures.ts'
 import type { OpenIdSignIn } from '../../auth/openid/openid-sign-in.ts'
 import type { OpenIdSignOut } from '../../auth/openid/openid-sign-out.ts'
 import type { SignIns } from '../../auth/sign-ins.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
 import type { FailureLimit } from '../rate-limit.ts'
-import { arrivalOf, PROVIDER_SIGN_OUT, type SignInDeps } from './sign-in-ways.ts'
+import { describeArrival, PROVIDER_SIGN_OUT, type SignInDeps } from './sign-in-ways.ts'
 
 export interface OpenIdDeps extends SignInDeps {
   readonly openId: OpenIdSignIn
@@ -87,7 +87,7 @@ export function openIdRoutes(api: Api, deps: OpenIdDeps): void {
     return { headers: req.headers, secure: isSecure(req) }
   }
   const logged = (error: unknown): unknown => {
-    log.warn({ reason: reasonOf(error) }, 'sign-in at the identity provider failed')
+    log.warn({ reason: describeFailure(error) }, 'sign-in at the identity provider failed')
     return error
   }
 
@@ -126,7 +126,7 @@ export function openIdRoutes(api: Api, deps: OpenIdDeps): void {
       const browser = browserOf(ctx)
       const { secure } = browser
       const query = new URLSearchParams(body.query)
-      const attempt = await openId.attemptOf(browser, query)
+      const attempt = await openId.findAttempt(browser, query)
       if (attempt === undefined) {
         // With the back button, users return to an answer that this browser has already used.
         if ((await signIns.visitor(ctx.req)) !== undefined) return { status: 204 }
@@ -142,7 +142,7 @@ export function openIdRoutes(api: Api, deps: OpenIdDeps): void {
         // Also for users without access, so that they can sign out there and use another account.
         const place = { secure, path: SIGN_OUT_PATH }
         ctx.append('Set-Cookie', await openIdSignOut.prepare({ id, user, sid, idToken }, place))
-        const arrival = arrivalOf(ctx.req, 'openid', deps)
+        const arrival = describeArrival(ctx.req, 'openid', deps)
         ctx.append('Set-Cookie', await arrivals.fromProvider(proof, arrival))
         log.info({ user }, 'signed in at the identity provider')
         return { status: 204 }
@@ -165,7 +165,7 @@ export async function countingFailure<Proof>(
     try {
       return await finish()
     } catch (error) {
-      deps.arrivals.refused(error, arrivalOf(ctx.req, method, deps))
+      deps.arrivals.refused(error, describeArrival(ctx.req, method, deps))
       if (!(error instanceof AtelierError) || error.code !== 'SIGN_IN_FAILED') throw error
       refusal = error
       return undefined

@@ -8,7 +8,7 @@ import type { Api } from '../api.ts'
 import type { ApiForwarder } from '../middleware.ts'
 import type { FailureLimit } from '../rate-limit.ts'
 import { signInPrompt } from './sign-in-prompt.ts'
-import { arrivalOf, type SignInDeps } from './sign-in-ways.ts'
+import { describeArrival, type SignInDeps } from './sign-in-ways.ts'
 import { SIGNED_IN } from './sign-in.ts'
 
 export interface PasswordDeps extends SignInDeps {
@@ -110,7 +110,7 @@ async function respond(
 ) {
   const { arrivals, clientOf, node, log } = deps
   requirePam(deps)
-  const arrival = arrivalOf(ctx.req, 'pam', deps)
+  const arrival = describeArrival(ctx.req, 'pam', deps)
   const step = await counted(ctx, deps, name, run).catch((error: unknown) => {
     arrivals.refused(error, arrival, name)
     throw error

@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http'
 import type { ProxiedUser } from '../../auth/clients.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
-import { arrivalOf, type SignInDeps } from './sign-in-ways.ts'
+import { describeArrival, type SignInDeps } from './sign-in-ways.ts'
 import { SIGNED_IN } from './sign-in.ts'
 
 export interface ProxiedDeps extends SignInDeps {
@@ -36,7 +36,10 @@ export function proxiedRoutes(api: Api, deps: ProxiedDeps): void {
         log.warn({ reason: proxied.kind }, 'the authenticating proxy sent no valid user name')
         throw proxied.kind === 'none' ? nobody() : contradiction()
       }
-      const cookie = await arrivals.asAccount(proxied.user, arrivalOf(ctx.req, 'proxied', deps))
+      const cookie = await arrivals.asAccount(
+        proxied.user,
+        describeArrival(ctx.req, 'proxied', deps),
+      )
       log.info({ user: proxied.user }, 'signed in through the authenticating proxy')
       return { status: 204, headers: { 'Set-Cookie': cookie } }
     },

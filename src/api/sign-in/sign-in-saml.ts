@@ -1,7 +1,7 @@
 import { bodyParser } from '@koa/bodyparser'
 import type { Context } from 'koa'
 import { z } from 'zod'
-import { reasonOf } from '../../auth/openid/failures.ts'
+import { describeFailure } from '../../auth/openid/failures.ts'
 import { METADATA_PATH } from '../../auth/saml/own-side.ts'
 import { EXPIRED, MAX_RESPONSE_BYTES } from '../../auth/saml/response.ts'
 import type { SamlSignIn } from '../../auth/saml/saml-sign-in.ts'
@@ -11,7 +11,7 @@ import type { Api } from '../api.ts'
 import { unreadableBody } from '../middleware.ts'
 import type { FailureLimit } from '../rate-limit.ts'
 import { addressOf, BEGINNING, countingFailure, FINISHING } from './sign-in-openid.ts'
-import { arrivalOf, type SignInDeps } from './sign-in-ways.ts'
+import { describeArrival, type SignInDeps } from './sign-in-ways.ts'
 
 export interface SamlDeps extends SignInDeps {
   readonly saml: SamlSignIn
@@ -67,7 +67,7 @@ export function samlRoutes(api: Api, deps: SamlDeps & { readonly failures: Failu
     return { headers: req.headers, secure: isSecure(req) }
   }
   const logged = (error: unknown): never => {
-    log.warn({ reason: reasonOf(error) }, 'sign-in at the identity provider failed')
+    log.warn({ reason: describeFailure(error) }, 'sign-in at the identity provider failed')
     throw error
   }
 
@@ -92,7 +92,7 @@ export function samlRoutes(api: Api, deps: SamlDeps & { readonly failures: Failu
     if (body === undefined) {
       throw new AtelierError('BAD_REQUEST', 'Send JSON with the texts state and response.')
     }
-    const attempt = await saml.attemptOf(browser, body.state)
+    const attempt = await saml.findAttempt(browser, body.state)
     if (attempt === undefined) {
       // With the back button, users return to a response that this browser has already used.
       if ((await signIns.visitor(ctx.req)) !== undefined) return { status: 204 }
@@ -101,7 +101,7 @@ export function samlRoutes(api: Api, deps: SamlDeps & { readonly failures: Failu
     ctx.append('Set-Cookie', saml.clear(attempt, browser.secure))
     const prove = () => saml.finish(attempt, body.response)
     const proof = await countingFailure(ctx, 'saml', deps, prove).catch(logged)
-    const arrival = arrivalOf(ctx.req, 'saml', deps)
+    const arrival = describeArrival(ctx.req, 'saml', deps)
     ctx.append('Set-Cookie', await arrivals.fromProvider(proof, arrival).catch(logged))
     log.info({ user: proof.identity.user }, 'signed in at the identity provider')
     return { status: 204 }

@@ -40,6 +40,10 @@ export interface SignInDeps {
 }
 
 /** Describes a request that signs in by this method. */
-export function arrivalOf(request: IncomingMessage, method: string, deps: SignInDeps): Arrival {
+export function describeArrival(
+  request: IncomingMessage,
+  method: string,
+  deps: SignInDeps,
+): Arrival {
   return { method, address: deps.clientOf(request).address, secure: deps.isSecure(request) }
 }

@@ -5,7 +5,7 @@ import { ownCommand } from '../../system/own-command.ts'
 import type { Api } from '../api.ts'
 import type { FailureLimit } from '../rate-limit.ts'
 import { type OpenIdDeps, openIdRoutes } from './sign-in-openid.ts'
-import { arrivalOf, waysResponse, withProvider } from './sign-in-ways.ts'
+import { describeArrival, waysResponse, withProvider } from './sign-in-ways.ts'
 import { openIdSignOutRoutes } from './sign-out-openid.ts'
 
 /** Dependencies of sign-in with a link, and at an identity provider. */
@@ -58,7 +58,7 @@ export function signInRoutes(api: Api, deps: LinkDeps & { failures: FailureLimit
     },
     async ({ body, ctx }) => {
       const user = await failures.guard(ctx, () => signInLinks.redeem(body.token))
-      const arrival = arrivalOf(ctx.req, 'link', deps)
+      const arrival = describeArrival(ctx.req, 'link', deps)
       if (user === undefined) {
         arrivals.refused(new AtelierError('SIGN_IN_LINK_INVALID'), arrival)
         throw invalidLink()

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { bodyParser } from '@koa/bodyparser'
 import type { Context } from 'koa'
 import { z } from 'zod'
-import { reasonOf } from '../../auth/openid/failures.ts'
+import { describeFailure } from '../../auth/openid/failures.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
 import { unreadableBody } from '../middleware.ts'
@@ -73,7 +73,7 @@ export function openIdSignOutRoutes(api: Api, deps: OpenIdDeps): void {
       throw new AtelierError('BAD_REQUEST', 'Send a form with the field logout_token.')
     }
     const users = await openIdSignOut.byProvider(token).catch((error: unknown) => {
-      log.warn({ reason: reasonOf(error) }, 'a sign-out by the identity provider failed')
+      log.warn({ reason: describeFailure(error) }, 'a sign-out by the identity provider failed')
       throw error
     })
     for (const user of users) audit.record({ action: 'sign-out.provider', user })

@@ -6,7 +6,7 @@ import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
 
 export interface SignOutDeps {
-  readonly signIns: Pick<SignIns, 'clear' | 'signInOf' | 'signOut' | 'signOutEverywhere'>
+  readonly signIns: Pick<SignIns, 'clear' | 'findSignIn' | 'signOut' | 'signOutEverywhere'>
   readonly isSecure: (request: IncomingMessage) => boolean
   readonly clientOf: (request: IncomingMessage) => { readonly address: string }
   readonly audit: Audit
@@ -44,7 +44,7 @@ export function signOutRoutes(api: Api, deps: SignOutDeps): void {
     async ({ body, ctx }) => {
       // Clear the cookie even if an error follows: the browser must be signed out in any case.
       ctx.set('Set-Cookie', [...signIns.clear(isSecure(ctx.req))])
-      const signIn = await signIns.signInOf(ctx.req)
+      const signIn = await signIns.findSignIn(ctx.req)
       if (signIn === undefined) return { status: 204 }
       const { user } = signIn
       const isEverywhere = body?.everywhere === true

@@ -11,7 +11,7 @@ import { requireReach } from '../others.ts'
 import { stopJobFor, stopSessionFor } from '../stops.ts'
 import { leftHomes, type LeftHomesDeps } from './left-homes.ts'
 import { userDetailsResponse } from './user-json.ts'
-import { detailsOf, USER_PARAMS, type UserDeps, workOf } from './users.ts'
+import { collectUserDetails, USER_PARAMS, type UserDeps, workOf } from './users.ts'
 import { renameWarnings } from '../../auth/users/rename.ts'
 import type { LiveConfig } from '../../config/live-config.ts'
 
@@ -161,17 +161,17 @@ export function userChangeRoutes(
       for (const each of work.sessions)
         await stopSessionFor(request, sessions, each, { force: false })
     }
-    return { status: 200, body: await detailsOf(user, deps) }
+    return { status: 200, body: await collectUserDetails(user, deps) }
   })
 
   api.add('admin', unlockUser, async (request) => {
     const user = await administration.unlockUser(request.params.user, by(request))
-    return { status: 200, body: await detailsOf(user, deps) }
+    return { status: 200, body: await collectUserDetails(user, deps) }
   })
 
   api.add('admin', rebindUser, async (request) => {
     const user = await administration.rebindUser(request.params.user, by(request))
-    return { status: 200, body: await detailsOf(user, deps) }
+    return { status: 200, body: await collectUserDetails(user, deps) }
   })
 
   api.add('admin', renameUser, async (request) => {
@@ -185,7 +185,7 @@ export function userChangeRoutes(
     const how = body.keepAccount ? 'aliasUser' : 'renameUser'
     const user = await administration[how](params.user, body.to, by(request))
     const warnings = renameWarnings(deps.live.config, params.user, user.name)
-    return { status: 200, body: { ...(await detailsOf(user, deps)), warnings } }
+    return { status: 200, body: { ...(await collectUserDetails(user, deps)), warnings } }
   })
 
   api.add('admin', releaseUser, async (request) => {

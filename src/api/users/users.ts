@@ -77,7 +77,7 @@ export function userRoutes(api: Api, deps: UserDeps): void {
   const { users, userAdministration } = deps
   // The reason of a lock is a note for those who may lift it.
   const shownTo = async (reader: Caller, user: User, how?: 'check') => {
-    const details = await detailsOf(user, deps, how)
+    const details = await collectUserDetails(user, deps, how)
     if (details.lock === null) return details
     const mayUnlock = await reachOf({ ...reader, right: 'lock' })?.has(user.name)
     return mayUnlock ? details : { ...details, lock: { ...details.lock, reason: null } }
@@ -142,7 +142,7 @@ export function workOf(name: string, { sessions, runningJobs }: UserDeps) {
 }
 
 /** Collects all about a user. `how` says how old the account may be. */
-export async function detailsOf(
+export async function collectUserDetails(
   user: User,
   deps: UserDeps,
   how: 'check' | 'lookUpNow' = 'lookUpNow',

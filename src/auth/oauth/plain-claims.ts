@@ -34,7 +34,7 @@ const organisation = z
 const team = z.object({ organization: organisation, slug: z.string().optional(), name: z.string() })
 
 /** Turns the answers of a service's API into claims. Throws ACCOUNT_REFUSED for a user outside the listed organisations. */
-export function claimsOf(
+export function toClaims(
   config: Pick<Config, 'auth'>,
   answers: { person: unknown; orgs: readonly unknown[]; teams: readonly unknown[] },
 ): Readonly<Record<string, unknown>> & { readonly sub: string } {

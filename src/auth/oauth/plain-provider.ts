@@ -6,7 +6,7 @@ import { clientSecret } from '../openid/client-secret.ts'
 import { explainFailure } from '../openid/failures.ts'
 import { fetchFromProvider } from '../openid/provider-fetch.ts'
 import type { Provider, ProviderResponse } from '../openid/provider.ts'
-import { claimsOf, serviceOf } from './plain-claims.ts'
+import { toClaims, serviceOf } from './plain-claims.ts'
 import { beginAuthorization, codeGrant, type OAuthTokens, requestTokens } from './oauth-client.ts'
 
 const ANSWER_MS = 10_000
@@ -123,7 +123,7 @@ export class PlainProvider implements Provider {
       return items
     }
     const person = await read(user)
-    return claimsOf(this.#live.config, {
+    return toClaims(this.#live.config, {
       person,
       orgs: await list('orgs'),
       teams: await list('teams'),

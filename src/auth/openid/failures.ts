@@ -74,7 +74,7 @@ function factsOf(error: unknown) {
 }
 
 /** Returns the details of a failure for the log. */
-export function reasonOf(error: unknown): string {
+export function describeFailure(error: unknown): string {
   if (!(error instanceof Error)) return String(error)
   return error.cause instanceof Error ? error.cause.message : error.message
 }

@@ -59,7 +59,7 @@ export function claimRules(config: Pick<Config, 'auth' | 'accounts'>): ClaimRule
 export type Claims = Readonly<Record<string, unknown>>
 
 /** Reads the user from verified claims. Throws ACCOUNT_REFUSED if they do not name an account. */
-export function identityOf(claims: Claims, rules: ClaimRules): Identity {
+export function parseIdentity(claims: Claims, rules: ClaimRules): Identity {
   return identityWith(userOf(claims, rules), {
     groups: rules.groups.flatMap((name) => claimOf(claims, name) ?? []),
     uid: claims['uidNumber'],

@@ -13,8 +13,8 @@ import {
   type RequestingBrowser,
   type SignInAttempt,
 } from './attempts.ts'
-import { reasonOf } from './failures.ts'
-import { claimRules, type Identity, identityOf, lacksGroups, tooManyGroups } from './identity.ts'
+import { describeFailure } from './failures.ts'
+import { claimRules, type Identity, parseIdentity, lacksGroups, tooManyGroups } from './identity.ts'
 import { type OpenIdProvider, type ProviderResponse, redirectUri } from './provider.ts'
 import type { ProviderUsers } from './users.ts'
 
@@ -70,7 +70,7 @@ export class OpenIdSignIn {
   }
 
   /** Returns the attempt to which the provider's answer belongs, if this browser began it. */
-  async attemptOf(
+  async findAttempt(
     browser: RequestingBrowser,
     query: URLSearchParams,
   ): Promise<SignInAttempt | undefined> {
@@ -86,7 +86,7 @@ export class OpenIdSignIn {
     const { user } = identity
     const overage = lacksGroups(claims, this.#rules()) ? tooManyGroups(user, log) : undefined
     if (userInfoFailure !== undefined) {
-      const reason = reasonOf(userInfoFailure)
+      const reason = describeFailure(userInfoFailure)
       log.warn({ user, reason }, 'the UserInfo endpoint of the identity provider failed')
     }
     const signIn = nanoid()
@@ -112,10 +112,11 @@ export class OpenIdSignIn {
    * name or groups depend on it.
    */
   async identityIn({ claims, userInfoFailure }: ProviderResponse): Promise<Identity> {
-    if (userInfoFailure === undefined) return this.#withOwnName(identityOf(claims, this.#rules()))
+    if (userInfoFailure === undefined)
+      return this.#withOwnName(parseIdentity(claims, this.#rules()))
     let identity: Identity
     try {
-      identity = identityOf(claims, this.#rules())
+      identity = parseIdentity(claims, this.#rules())
     } catch {
       throw userInfoFailure
     }

@@ -8,7 +8,7 @@ import type { SignIns } from '../sign-ins.ts'
 import type { KnownUsers } from '../users/known-users.ts'
 import type { ProviderStore } from '../users/provider-store.ts'
 import { withoutAlias } from '../users/user.ts'
-import { reasonOf } from './failures.ts'
+import { describeFailure } from './failures.ts'
 import { type OpenIdProvider, redirectUri, SIGNED_OUT } from './provider.ts'
 
 /** A sign-in by OpenID Connect, also of a user who got no access. */
@@ -81,7 +81,7 @@ export class OpenIdSignOut {
   async page({ cookie = '' }: IncomingHttpHeaders, address: string): Promise<string> {
     const { live, provider, renewals, log } = this.#deps
     const failed = (error: unknown): undefined =>
-      void log.warn({ reason: reasonOf(error) }, 'cannot sign out at the identity provider')
+      void log.warn({ reason: describeFailure(error) }, 'cannot sign out at the identity provider')
     const id = parse(cookie)[this.#cookie]
     const idToken = id === undefined ? undefined : await this.#idTokenOf(id).catch(failed)
     const home = redirectUri(live.config.routing.public_url ?? address)

@@ -9,7 +9,7 @@ const TOKEN_IS_OVER =
 const TOKEN_IS_USED = /^Maximum allowed refresh token reuse exceeded/
 
 /** Returns what the provider's refusal of a refresh token says about its user. */
-export function meaningOf(
+export function classifyRefusal(
   refusal: string,
   { hasRunOut, mayBeUsed }: Pick<DueRenewal, 'hasRunOut' | 'mayBeUsed'>,
 ): TokenEnd {

@@ -9,10 +9,10 @@ import type { SignIns } from '../sign-ins.ts'
 import { whyUnconfirmed } from '../users/confirmations.ts'
 import type { KnownUsers } from '../users/known-users.ts'
 import type { DueRenewal, ProviderStore, TokenEnd } from '../users/provider-store.ts'
-import { reasonOf } from './failures.ts'
+import { describeFailure } from './failures.ts'
 import type { Identity } from './identity.ts'
 import type { OpenIdProvider, ProviderResponse } from './provider.ts'
-import { meaningOf } from './refusals.ts'
+import { classifyRefusal } from './refusals.ts'
 import type { ProviderUsers } from './users.ts'
 
 /** How many users one node renews at the same time. */
@@ -86,11 +86,11 @@ export class RenewClaims implements Task {
     const answer = await provider.renew(token, due.subject)
     if ('claims' in answer) return this.#applyResponse(due, answer, token)
     if ('refusal' in answer) {
-      const why = meaningOf(answer.refusal, due)
+      const why = classifyRefusal(answer.refusal, due)
       if (why === 'denied') return this.#deny(due, answer.refusal)
       return this.#lapse(due, why, answer.refusal)
     }
-    const reason = reasonOf(answer.failure)
+    const reason = describeFailure(answer.failure)
     log.warn({ user: due.name, reason }, 'cannot renew the claims of a user')
     if (!answer.mayBeUsed) this.#unwritten.add(() => store.unused(due))
   }
@@ -109,7 +109,10 @@ export class RenewClaims implements Task {
     } catch (error) {
       const isRefusal = error instanceof AtelierError && error.code === 'ACCOUNT_REFUSED'
       if (isRefusal) return this.#deny(due, error.message)
-      log.warn({ user: due.name, reason: reasonOf(error) }, 'cannot renew the claims of a user')
+      log.warn(
+        { user: due.name, reason: describeFailure(error) },
+        'cannot renew the claims of a user',
+      )
     }
     const isSent = (name: string | null) =>
       isSameIgnoringCase(identity?.user ?? '', name ?? due.name)

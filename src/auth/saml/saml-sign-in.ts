@@ -68,7 +68,7 @@ export class SamlSignIn {
   }
 
   /** Returns the attempt with this RelayState, if this browser began it. */
-  async attemptOf(browser: RequestingBrowser, state: string): Promise<SamlAttempt | undefined> {
+  async findAttempt(browser: RequestingBrowser, state: string): Promise<SamlAttempt | undefined> {
     return this.#attempts.find(state, browser)
   }
 

@@ -1,7 +1,7 @@
 import type { Log } from '../../log.ts'
 import type { KnownUsers } from './known-users.ts'
 import type { UserChanges } from './user-administration.ts'
-import { obstacleOf, type User } from './user.ts'
+import { findObstacle, type User } from './user.ts'
 
 /** Stores the kind of sign-in method. Every method throws DATABASE_UNAVAILABLE. */
 export interface MethodStore {
@@ -43,7 +43,7 @@ export async function followMethod(deps: FollowMethodDeps): Promise<void> {
     // Without a provider, its refusals do not count, so these tokens would work again.
     const circumstances = { uid: undefined, claimsLast, doubtLasts, now: Date.now() }
     for (const user of users.all()) {
-      if (obstacleOf(user, circumstances) === undefined) continue
+      if (findObstacle(user, circumstances) === undefined) continue
       users.apply([await changes.revoke(user.name)])
     }
   }

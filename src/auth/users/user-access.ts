@@ -12,7 +12,7 @@ import {
   isRevoked,
   NO_ACCOUNT,
   type Obstacle,
-  obstacleOf,
+  findObstacle,
   OPERATOR,
   REFUSALS,
   type User,
@@ -67,7 +67,7 @@ export class UserAccess implements Task {
     const user = users.get(name)
     const uid = accounts.cachedAccount(name)?.uid
     const obstacle =
-      (user && obstacleOf(user, { uid, ...this.#durations(), now: Date.now() })) ??
+      (user && findObstacle(user, { uid, ...this.#durations(), now: Date.now() })) ??
       (this.#isOther(name, uid) ? 'other-account' : undefined)
     return obstacle === undefined
       ? standing

@@ -79,7 +79,7 @@ export interface Circumstances {
 }
 
 /** Returns why the user has no access, or undefined if only the rules for accounts decide. */
-export function obstacleOf(user: User, circumstances: Circumstances): Obstacle | undefined {
+export function findObstacle(user: User, circumstances: Circumstances): Obstacle | undefined {
   const { uid, claimsLast, now } = circumstances
   if (user.lock !== null) return 'locked'
   if (user.uid !== null && uid !== undefined && uid !== user.uid) return 'other-account'

@@ -1,5 +1,5 @@
 import { SIGN_IN_PATH } from '../../ides/apps/front/protocol.ts'
-import { pageParts, webSocketOf } from './page-parts.ts'
+import { pageParts, findWebSocketPath } from './page-parts.ts'
 
 /** The response to a request for a page or file. */
 export interface PageResponse {
@@ -84,7 +84,7 @@ export async function judgePage(
 
   const { files, links, roots } = pageParts(answer.text, at)
   const root = roots.find((url) => isOurs(url) && !isInside(url))
-  const webSocket = namedSocket?.replace(/^\//, '') ?? webSocketOf(answer.text)
+  const webSocket = namedSocket?.replace(/^\//, '') ?? findWebSocketPath(answer.text)
   const problems = [
     await firstProblem(files.filter(isOurs).slice(0, MAX_FILES), judgeFile),
     root && `Its scripts send their requests out of the session, to ${root.href}. ${ADDRESS}`,

@@ -45,6 +45,6 @@ export function pageParts(html: string, url: URL): PageParts {
 }
 
 /** Returns the path of the WebSocket in the app of this page, if its framework is known. */
-export function webSocketOf(html: string): string | undefined {
+export function findWebSocketPath(html: string): string | undefined {
   return WEBSOCKETS.find(([sign]) => sign.test(html))?.[1]
 }

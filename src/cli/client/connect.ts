@@ -7,7 +7,7 @@ import { CommandFailure } from '../failure.ts'
 import { connectLocally, type LocalOptions } from './local-server.ts'
 import type { Access, Login } from './login.ts'
 import { chosenLogin } from './logins.ts'
-import { fetchWith, transportOf } from './transport.ts'
+import { fetchWith, createTransport } from './transport.ts'
 
 /** The help text about the server that a command connects to. */
 export const CONNECT_HELP = `
@@ -45,7 +45,7 @@ export async function connect(context: CliContext, options: LocalOptions): Promi
 /** Returns a client that uses the proxies of the environment. */
 export async function clientWith(access: Access): Promise<ApiClient> {
   const { address, token } = access
-  const fetch = fetchWith(await transportOf(access))
+  const fetch = fetchWith(await createTransport(access))
   return new ApiClient({ address, headers: { authorization: `Bearer ${token}` }, fetch })
 }
 

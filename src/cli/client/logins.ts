@@ -28,11 +28,11 @@ export interface ServerOption {
 
 export function serverOption(): Option {
   const description = 'a server of "atelier login" (default: that of the last login)'
-  return new Option('--server <url>', description).argParser(originOf)
+  return new Option('--server <url>', description).argParser(parseOrigin)
 }
 
 /** Returns the origin of a server for its host name, or for the address of any page. */
-export function originOf(text: string): string {
+export function parseOrigin(text: string): string {
   const url = text.includes('://') ? text : `https://${text}`
   if (/^https?:/i.test(url) && URL.canParse(url)) return new URL(url).origin
   throw new InvalidArgumentError('Use the form https://atelier.example.org.')

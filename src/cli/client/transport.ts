@@ -24,7 +24,11 @@ export interface Sent {
 }
 
 /** Returns the transport for a route. HTTPS_PROXY, HTTP_PROXY and NO_PROXY apply, but never to this computer. */
-export async function transportOf({ address, authorities, isDirect }: Route): Promise<Transport> {
+export async function createTransport({
+  address,
+  authorities,
+  isDirect,
+}: Route): Promise<Transport> {
   const proxy = isDirect || isLoopback(address) ? '' : getProxyForUrl(address)
   const trust =
     authorities === undefined

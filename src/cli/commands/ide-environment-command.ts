@@ -3,7 +3,7 @@ import { Command } from 'commander'
 import type { Rebuild } from '../../ides/environments/python/rebuild-venv.ts'
 import type { CliContext } from '../context.ts'
 import { describe, type JsonOption, withJson } from '../describe.ts'
-import { CommandFailure, reasonOf } from '../failure.ts'
+import { CommandFailure, describeError } from '../failure.ts'
 import { print } from '../print.ts'
 
 type Options = JsonOption & Pick<Rebuild, 'python' | 'newest' | 'without'>
@@ -31,7 +31,7 @@ async function rebuild(context: CliContext, folder: string, options: Options): P
     signal: context.stopSignal(),
     onLine: (line) => void context.stderr.write(`${line}\n`),
   }).catch((cause: unknown) => {
-    throw new CommandFailure('INSTALL_FAILED', reasonOf(cause), { cause })
+    throw new CommandFailure('INSTALL_FAILED', describeError(cause), { cause })
   })
   const { path, python, previous } = rebuilt
   const kept = previous === null ? '' : `\nIf all works, you can delete the old one: ${previous}`

@@ -7,7 +7,7 @@ import { createLog } from '../../log.ts'
 import { type ConfigOptions, readConfig, withConfig } from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'
 import { describe, type JsonOption, withJson } from '../describe.ts'
-import { CommandFailure, reasonOf } from '../failure.ts'
+import { CommandFailure, describeError } from '../failure.ts'
 import { print } from '../print.ts'
 
 type Options = ConfigOptions & JsonOption
@@ -67,7 +67,7 @@ async function unpackFrom(context: CliContext, file: string, options: Options): 
     warn: (text) => void context.stderr.write(`${text}\n`),
   }).catch((cause: unknown) => {
     const fix = cause instanceof InstallError ? ` ${cause.mend}` : ''
-    throw new CommandFailure('INSTALL_FAILED', reasonOf(cause) + fix, { cause })
+    throw new CommandFailure('INSTALL_FAILED', describeError(cause) + fix, { cause })
   })
   const text = `New sessions get ${await titlesOf(unpacked)} from ${file}.`
   print(context, options, { text, json: { file, ...unpacked } })

@@ -10,7 +10,7 @@ import { clientWith } from '../client/connect.ts'
 import { type Login, notLoggedIn, removeLogin, type Route } from '../client/login.ts'
 import {
   chosenLogin,
-  originOf,
+  parseOrigin,
   type ServerOption,
   serverOption,
   storedLogins,
@@ -40,7 +40,7 @@ export function loginCommands(context: CliContext): readonly Command[] {
       ['atelier login https://atelier.example.org --ca site.pem', "trusts the site's authority"],
     ],
   })
-    .argument('<url>', 'the address of the server', originOf)
+    .argument('<url>', 'the address of the server', parseOrigin)
     .option('--ca <file>', 'a certificate authority to trust (default: NODE_EXTRA_CA_CERTS)')
     .option('--no-browser', 'print an address for a browser elsewhere, and ask for its code')
     .option('--with-token', 'read an API token from standard input instead')

@@ -84,8 +84,8 @@ async function updateNginx(context: CliContext, options: UpstreamOptions): Promi
     )
   }
   if (options.print) return print(context, options, { text: nodes.join('\n'), json: { nodes } })
-  const { upstreamsOf } = await import('../services/watch-upstreams.ts')
-  const isNew = await upstreamsOf(options).update(nodes, namedNodes(all, options.port))
+  const { upstreamFile } = await import('../services/watch-upstreams.ts')
+  const isNew = await upstreamFile(options).update(nodes, namedNodes(all, options.port))
   print(context, options, {
     text: `nginx uses ${nodes.length === 1 ? 'one node' : `${nodes.length} nodes`}: ${nodes.join(' ')}`,
     json: { nodes, isNew },

@@ -6,7 +6,7 @@ import { gridEnginePlugin } from '../plugins/grid-engine-plugin.ts'
 import { kubernetesPlugin } from '../plugins/kubernetes-plugin.ts'
 import { pluginCheckCommand } from './plugin-check-command.ts'
 import { UNIT_CGROUP_FILE, withPluginFlags, type PluginFlags } from '../plugins/plugin-flags.ts'
-import { loginOf, withLoginFlags, type LoginFlags } from '../plugins/login-flags.ts'
+import { toLogin, withLoginFlags, type LoginFlags } from '../plugins/login-flags.ts'
 import { pluginDeps } from '../plugins/plugin-parts.ts'
 
 export function pluginCommand(context: CliContext): Command {
@@ -78,7 +78,7 @@ async function runPlugin(context: CliContext, options: PluginOptions): Promise<v
     unitCgroupFile: options.unitCgroupFile,
     gpus: options.gpus,
     nvidiaSmi: options.nvidiaSmi,
-    login: loginOf(options, context.execPath),
+    login: toLogin(options, context.execPath),
   })
 }
 

@@ -11,7 +11,7 @@ import { fetchPreview, programNotes, warningNotes } from './program-notes.ts'
 import { withoutMissing } from '../options/resource-flags.ts'
 import { isInSession } from '../client/connect.ts'
 import { readSentText } from './sent-text.ts'
-import { jobBodyOf, type NewJobOptions, SUBMIT_MS, type JobArguments } from './job-body.ts'
+import { toJobBody, type NewJobOptions, SUBMIT_MS, type JobArguments } from './job-body.ts'
 
 export interface SubmitOptions extends NewJobOptions {
   readonly name?: string
@@ -43,7 +43,7 @@ export async function submitJob(
 ): Promise<void> {
   const { options } = wanted
   const { name, kind, kernel } = options
-  const body = { ...jobBodyOf(context, wanted), ...withoutMissing({ name }) }
+  const body = { ...toJobBody(context, wanted), ...withoutMissing({ name }) }
   const clients = await connectJobs(context, options)
   const text =
     body.script && isInSession(context, options) ? await readSentText(body.script, kind) : undefined

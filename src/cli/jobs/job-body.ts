@@ -4,8 +4,8 @@ import { loginInUse } from '../client/connect.ts'
 import type { Options } from '../client/job-clients.ts'
 import type { CliContext } from '../context.ts'
 import { CommandFailure } from '../failure.ts'
-import { type ResourceFlags, resourcesOf, withoutMissing } from '../options/resource-flags.ts'
-import { absolutePath, environmentOf, type VariableOptions } from './job-texts.ts'
+import { type ResourceFlags, toResourceFields, withoutMissing } from '../options/resource-flags.ts'
+import { absolutePath, readEnvironmentOptions, type VariableOptions } from './job-texts.ts'
 
 /** How long a submission may take, in ms. The server waits up to 20 s for the script. */
 export const SUBMIT_MS = 30_000
@@ -36,7 +36,7 @@ export interface JobArguments<More> {
 }
 
 /** Returns the request for a new job, or for the job of a new schedule. */
-export function jobBodyOf(context: CliContext, wanted: JobArguments<NewJobOptions>) {
+export function toJobBody(context: CliContext, wanted: JobArguments<NewJobOptions>) {
   const { options } = wanted
   const { command, kind } = options
   const words = wanted.file === undefined ? [] : [wanted.file, ...wanted.args]
@@ -50,19 +50,19 @@ export function jobBodyOf(context: CliContext, wanted: JobArguments<NewJobOption
     ...(file !== undefined && { script: pathOnServer(context, options, file) }),
     args,
     environment: {},
-    ...resourcesOf(options),
-    ...jobFieldsOf(context, options),
+    ...toResourceFields(options),
+    ...toJobFields(context, options),
   }
 }
 
 /** Returns the fields of a request for those of the options that were given. */
-export function jobFieldsOf(context: CliContext, options: Options & JobOptions) {
+export function toJobFields(context: CliContext, options: Options & JobOptions) {
   const { kernel, python, r, workdir, webhook, webhookFormat, mail, sendTo, env, secret } = options
   const notify = withoutMissing({ mail, webhookFormat, documentTo: sendTo === false ? [] : sendTo })
   return {
     ...withoutMissing({ kernel, python, r, webhook }),
     ...(workdir !== undefined && { workingDirectory: pathOnServer(context, options, workdir) }),
-    ...((env ?? secret) && { environment: environmentOf(options, context.environment) }),
+    ...((env ?? secret) && { environment: readEnvironmentOptions(options, context.environment) }),
     ...(Object.keys(notify).length > 0 && { notify }),
   }
 }

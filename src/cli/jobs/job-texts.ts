@@ -18,7 +18,7 @@ export function absolutePath(path: string, directory: string | undefined): strin
  * Returns the variables for a job. `NAME=VALUE` sets a value; `NAME` copies it from our environment, which keeps
  * secrets off the command line. Throws a CommandFailure if `NAME` is not set.
  */
-export function variablesOf(
+export function parseVariables(
   wanted: readonly string[],
   environment: NodeJS.ProcessEnv,
 ): Readonly<Record<string, string>> {
@@ -38,11 +38,14 @@ export interface VariableOptions {
   readonly secret?: readonly string[]
 }
 
-/** Returns the variables of a job with the options `--env` and `--secret`. Throws like `variablesOf`. */
-export function environmentOf({ env = [], secret }: VariableOptions, own: NodeJS.ProcessEnv) {
+/** Returns the variables of a job with the options `--env` and `--secret`. Throws like `parseVariables`. */
+export function readEnvironmentOptions(
+  { env = [], secret }: VariableOptions,
+  own: NodeJS.ProcessEnv,
+) {
   if (secret?.some((name) => !/^\w+$/.test(name)))
     throw new CommandFailure('USAGE', '--secret takes only the name of a secret.')
-  return { ...variablesOf(env, own), ...(secret && { [SECRETS_VARIABLE]: secret.join(' ') }) }
+  return { ...parseVariables(env, own), ...(secret && { [SECRETS_VARIABLE]: secret.join(' ') }) }
 }
 
 /** The exit code for a lost job: EX_TEMPFAIL of sysexits(3). */

@@ -11,8 +11,8 @@ import type { UserOption } from '../options/user-option.ts'
 import { withWarnings } from './job-texts.ts'
 import { fetchPreview, warningNotes } from './program-notes.ts'
 import {
-  jobBodyOf,
-  jobFieldsOf,
+  toJobBody,
+  toJobFields,
   type JobOptions,
   type NewJobOptions,
   SUBMIT_MS,
@@ -39,7 +39,7 @@ export async function createSchedule(
   wanted: JobArguments<CreateOptions>,
 ): Promise<void> {
   const { options } = wanted
-  const request = jobBodyOf(context, wanted)
+  const request = toJobBody(context, wanted)
   const body = {
     timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone,
     ...timing(options),
@@ -120,7 +120,7 @@ export async function editSchedule(
   options: Options & EditOptions,
 ): Promise<void> {
   const schedules = await own(context, options)
-  const request = jobFieldsOf(context, options)
+  const request = toJobFields(context, options)
   const changes = { ...timing(options), ...(Object.keys(request).length > 0 && { request }) }
   const changed = await schedules.change(await schedules.find(wanted), changes)
   print(context, options, { text: line(changed), json: changed })

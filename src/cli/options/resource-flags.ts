@@ -40,7 +40,7 @@ export function withResources(command: Command, what: 'session' | 'job' | 'jobs'
 }
 
 /** Returns the fields of a request for these options. It leaves out what the user did not choose. */
-export function resourcesOf(options: ResourceFlags): {
+export function toResourceFields(options: ResourceFlags): {
   readonly profile?: string
   readonly cluster?: string
   readonly options?: ResourceOptions

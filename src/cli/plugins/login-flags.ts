@@ -31,7 +31,7 @@ export function withLoginFlags(command: Command): Command {
 }
 
 /** Converts the flags to a `Login`. `node` is the path of Node. */
-export function loginOf(flags: LoginFlags, node: string): Login {
+export function toLogin(flags: LoginFlags, node: string): Login {
   const { umask, homeMarker, pamService: service, pamSessions } = flags
   const program = [node, ...SESSION_FLAGS, pamProgram('session')]
   return { umask, homeMarker, pam: pamSessions ? { service, program } : undefined }

@@ -11,7 +11,7 @@ import {
   clustersOfType,
   type PluginHost,
   positConfFile,
-  positConfOf,
+  toPositConf,
   scratchPaths,
 } from '../../config/launcher-clusters.ts'
 import { AccountProgram } from '../../launcher/service/accounts/account-program.ts'
@@ -147,6 +147,6 @@ async function pluginHost(
 function writePositConf(host: PluginHost): void {
   const file = positConfFile(host.config)
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
-  writeFileSync(file, positConfOf(host))
+  writeFileSync(file, toPositConf(host))
   for (const path of scratchPaths(host.config)) mkdirSync(path, { recursive: true, mode: 0o700 })
 }

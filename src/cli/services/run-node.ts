@@ -21,7 +21,7 @@ import { systemdLink } from '../../system/systemd-link.ts'
 import { type ConfigOptions, followConfig } from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'
 import { ended } from '../ended.ts'
-import { reasonOf } from '../failure.ts'
+import { describeError } from '../failure.ts'
 
 /** Runs a node until the process receives a stop signal. Throws if the node cannot serve. */
 export async function runNode(context: CliContext, options: ConfigOptions): Promise<void> {
@@ -109,7 +109,7 @@ async function runOn(
   } catch (error) {
     if (signal.aborted) return
     log.error({ err: error }, 'the node cannot serve')
-    tell({ type: 'failed', reason: reasonOf(error) })
+    tell({ type: 'failed', reason: describeError(error) })
     throw error
   }
 }

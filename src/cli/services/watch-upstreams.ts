@@ -9,7 +9,7 @@ import {
 } from '../../gateway/nginx.ts'
 import type { CliContext } from '../context.ts'
 import type { JsonOption } from '../describe.ts'
-import { reasonOf } from '../failure.ts'
+import { describeError } from '../failure.ts'
 import { followNodes, type NodeFollower } from '../client/follow-nodes.ts'
 
 export interface UpstreamOptions extends JsonOption {
@@ -26,7 +26,7 @@ export interface UpstreamOptions extends JsonOption {
 const SETTLE_MS = 5000
 
 /** Returns the nginx file that these options name. */
-export function upstreamsOf({ file, nginx, reload }: UpstreamOptions): Upstreams {
+export function upstreamFile({ file, nginx, reload }: UpstreamOptions): Upstreams {
   return new Upstreams({ file, nginx: new Nginx({ program: nginx, reload }) })
 }
 
@@ -38,7 +38,7 @@ export async function watchUpstreams(
 ): Promise<void> {
   const log = createLog('info', 'nginx upstreams')
   const settled = new Debounced({ settleMs: SETTLE_MS, now: () => performance.now() })
-  const upstreams = upstreamsOf(options)
+  const upstreams = upstreamFile(options)
   let printed = ''
   let problem = ''
   const tell = async (nodes: readonly string[], named: NamedNodes) => {
@@ -52,7 +52,7 @@ export async function watchUpstreams(
   }
   // Logs each problem once, not every second.
   const warn = (what: string, error: unknown, more: object = {}) => {
-    const reason = reasonOf(error)
+    const reason = describeError(error)
     if (problem !== reason) log.warn({ reason, ...more }, what)
     problem = reason
   }

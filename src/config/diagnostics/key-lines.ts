@@ -29,7 +29,7 @@ export function pathOfRow(before: string, row: string): TomlPath | undefined {
 }
 
 /** Returns the line of `path`. For a table without a header, returns the line of its first entry. */
-export function lineOf(lines: readonly KeyLine[], path: TomlPath): number | undefined {
+export function findLine(lines: readonly KeyLine[], path: TomlPath): number | undefined {
   const inside = lines.filter((each) => path.every((part, index) => each.path[index] === part))
   const exact = inside.find((each) => each.path.length === path.length)
   return (exact ?? inside[0])?.line

@@ -14,7 +14,7 @@ export function issuerOf(config: Pick<Config, 'issuer' | 'routing'>): string {
 }
 
 /** Returns the document by which other services find the keys (OpenID Connect Discovery 1.0). */
-export function discoveryOf(issuer: string): object {
+export function discoveryDocument(issuer: string): object {
   return {
     issuer,
     jwks_uri: issuer + DOCUMENTS.keys,

@@ -12,7 +12,7 @@ export type Columns<T> = {
 }
 
 /** Builds the assignments of an UPDATE, with values numbered from `first`. A new state also sets `state_at`. */
-export function assignmentsOf<Field extends string>(
+export function toAssignments<Field extends string>(
   columns: Readonly<Record<Field, string>>,
   changes: Readonly<Partial<Record<NoInfer<Field>, unknown>>>,
   first: number,

@@ -19,7 +19,7 @@ import {
 import type { Client, SealedHops } from '../../nodes/peers/sealed-hops.ts'
 import type { Held } from '../../sessions/session.ts'
 import { Failures } from './failures.ts'
-import { forwardingOf, holderOf } from './route.ts'
+import { parseForwarding, holderOf } from './route.ts'
 import { abortIfUnreachable } from './exchange.ts'
 import { type PeerTarget, upstreamError } from './target.ts'
 import type { PeerTargets } from './targets.ts'
@@ -148,7 +148,7 @@ export class ApiForwarder {
   ): PeerTarget | undefined {
     const { node, peers, peerTargets, hops } = this.#deps
     try {
-      const peer = holderOf(held, { node, ...forwardingOf(request, held.id, hops), peers })
+      const peer = holderOf(held, { node, ...parseForwarding(request, held.id, hops), peers })
       return peer && peerTargets.of(peer)
     } catch (error) {
       this.#failures.mark(request, response, asAtelierError(error).code)

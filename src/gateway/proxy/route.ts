@@ -216,7 +216,7 @@ export async function resolveTarget(
   deps: RouteDeps,
 ): Promise<Destination> {
   const { facts, peers, apps, targets, peerTargets, activity } = deps
-  const { isForwarded, isRelay } = forwardingOf(request, route.id, deps.hops)
+  const { isForwarded, isRelay } = parseForwarding(request, route.id, deps.hops)
   let admission = await admit(request, route, kind, deps)
   if (admission.session.state === 'Starting') {
     // Another node may already know about the end of the start. If the database is unavailable, use
@@ -270,7 +270,7 @@ function admit(
  * Returns whether another node forwarded the request for this session. Throws HOP_REFUSED for a
  * false claim.
  */
-export function forwardingOf(
+export function parseForwarding(
   request: IncomingMessage,
   sessionId: string,
   hops: Pick<SealedHops, 'open'>,

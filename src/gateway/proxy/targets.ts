@@ -3,7 +3,7 @@ import type { SecureContext } from 'node:tls'
 import { callbackify, promisify } from 'node:util'
 import { buildConnector, Pool } from 'undici'
 import { nodeUnreachable, type Peer } from '../../nodes/peers/known-peers.ts'
-import { HOP_HEADER, refusalOf, type SealedHops } from '../../nodes/peers/sealed-hops.ts'
+import { HOP_HEADER, parseRefusal, type SealedHops } from '../../nodes/peers/sealed-hops.ts'
 import { returnAfterWrite } from '../../launcher/agent/large-pieces.ts'
 import { connectToIde, connectToSsh, ideAddress } from '../../sessions/ide-connection.ts'
 import type { Location, Session } from '../../sessions/session.ts'
@@ -277,7 +277,7 @@ export class PeerTargets {
         return headers
       },
       responseHeaders: forwardedResponseHeaders,
-      refusalOf,
+      refusalOf: parseRefusal,
       pool: pool(url, KEEP_ALIVE_MS, connector, null),
       // Ignore errors until the caller adds its own listener; the socket is destroyed in that case.
       connect: async () => (await connect()).on('error', () => {}),

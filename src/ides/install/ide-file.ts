@@ -48,7 +48,7 @@ export interface Host {
 }
 
 /** Returns the reasons why the IDEs of a file cannot run on a server, each with its fix. */
-export function obstaclesOf(file: Description, host: Host): readonly string[] {
+export function findObstacles(file: Description, host: Host): readonly string[] {
   if (file.arch !== host.arch) {
     return [
       `They are for ${file.arch}, but this server has ${host.arch}. Pack them on a server with ${host.arch}.`,

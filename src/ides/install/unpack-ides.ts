@@ -9,7 +9,7 @@ import {
   type Description,
   DESCRIPTION_FILE,
   descriptionSchema,
-  obstaclesOf,
+  findObstacles,
   ownPlatform,
   PART_TITLES,
   partPaths,
@@ -34,7 +34,7 @@ export async function unpackIdes(
   const description = await describedIn(file, options.signal)
   await prepareIdesDirectory(options.directory, options)
   const directory = await realpath(options.directory)
-  const obstacles = obstaclesOf(description, {
+  const obstacles = findObstacles(description, {
     ...(await ownPlatform()),
     directory,
     has: existsSync,

@@ -93,7 +93,7 @@ export function settled(amounts: Amounts): Amounts {
 }
 
 /** Adds up settled options. Memory is 0 if they leave it to Slurm. */
-export function totalOf(amounts: Amounts): Total {
+export function sumAmounts(amounts: Amounts): Total {
   const count = (name: string, otherwise = 0) => Number(amounts.get(name) ?? otherwise)
   const named = NODES.exec(amounts.get('nodes') ?? '')?.[1]
   const nodes = Math.max(Number(named ?? count('ntasks', 1)), hostCount(amounts.get('nodelist')))

@@ -14,11 +14,11 @@ import {
   type Resource,
   settled,
   type Total,
-  totalOf,
+  sumAmounts,
   unboundedBy,
 } from './amounts.ts'
 import type { OwnChoices } from './job-batch.ts'
-import { choiceOf, type Judged } from './judge-directives.ts'
+import { toResourceChoice, type Judged } from './judge-directives.ts'
 
 const MIB = 1024 * 1024
 
@@ -64,13 +64,13 @@ export function batchResources(
   const granted = choose({})
   const profile = offered.find(({ name }) => name === granted.profile) ?? null
   const amounts = new Map(completed(asked, chosen.options ?? {}, profile))
-  const total = totalOf(amounts)
+  const total = sumAmounts(amounts)
   const open = asked.flatMap(({ name }) => unboundedBy(name, amounts))
   const known = (resource: Resource) => (open.includes(resource) ? null : total[resource] || null)
   const { timeLimitSeconds, ...options } = Object.assign(
     {},
     granted.options,
-    ...choices.map(choiceOf),
+    ...choices.map(toResourceChoice),
   ) as ResourceOptions
   // A constraint such as `big*4` can add nodes.
   if (options.constraint?.includes('*') && !amounts.has('nodes')) {
@@ -105,7 +105,7 @@ function refusedChoice(
   const { name, value = '' } = directive
   try {
     for (const each of name === 'partition' ? value.split(',') : [value]) {
-      choose(choiceOf({ ...directive, value: each }))
+      choose(toResourceChoice({ ...directive, value: each }))
     }
     return []
   } catch (error) {
@@ -133,7 +133,7 @@ function completed(
     if ((own.gpus ?? own.gpuType) != null) addGpus(own.gpuType, own.gpus ?? 1)
     return settled(amounts)
   }
-  const { nodes, cpus, gpus } = totalOf(settled(amounts))
+  const { nodes, cpus, gpus } = sumAmounts(settled(amounts))
   const namesCpus = amounts.has('cpus-per-task') || amounts.has('cpus-per-gpu')
   if (profile.cpus !== null && cpus === 1 && !namesCpus) {
     amounts.set('cpus-per-task', String(Math.ceil(profile.cpus)))

@@ -61,7 +61,7 @@ export function judgeDirectives(
 }
 
 /** Returns what a directive with the treatment `choice` chooses. A time without a limit is Infinity. */
-export function choiceOf({ name, value = '' }: Directive): ResourceOptions {
+export function toResourceChoice({ name, value = '' }: Directive): ResourceOptions {
   return { [FIELDS[name] ?? name]: name === 'time' ? seconds(value) : value }
 }
 
@@ -100,7 +100,7 @@ function problemOf(directive: Directive): string | undefined {
     if (time <= YEAR_SECONDS || time === Infinity) return undefined
     return 'Use minutes, HH:MM:SS or D-HH:MM:SS, and at most a year.'
   }
-  if (treatment === 'choice' && !clusterOptions.safeParse(choiceOf(directive)).success) {
+  if (treatment === 'choice' && !clusterOptions.safeParse(toResourceChoice(directive)).success) {
     return 'Its value must have at most 200 characters, and must not begin with -.'
   }
   if (name === 'array' && parseArray(value) === undefined) {

@@ -3,7 +3,7 @@ import { formatForMail } from '../../system/formats/format-time.ts'
 import type { ScheduleRun } from '../schedules/last-runs.ts'
 import type { Schedule } from '../schedules/schedule.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
-import { failureOf, jobReport } from './job-report.ts'
+import { describeFailure, jobReport } from './job-report.ts'
 
 export type ScheduleLabel = Pick<Schedule, 'name' | 'timeZone'>
 
@@ -29,7 +29,10 @@ export function mailsOfJob(job: WorkbenchJob, schedule: ScheduleLabel | null): r
     lines: [`${user} sends you the document “${title}”, which a job created at ${ended}.`],
     document: { reader, job: id },
   })
-  return [...(mail ? [toOwner] : []), ...(failureOf(job) === null ? documentTo.map(toReader) : [])]
+  return [
+    ...(mail ? [toOwner] : []),
+    ...(describeFailure(job) === null ? documentTo.map(toReader) : []),
+  ]
 }
 
 /** Returns the mail about the run with which a schedule has begun to fail, or has recovered. */

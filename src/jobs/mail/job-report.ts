@@ -5,7 +5,7 @@ import type { WorkbenchJob } from '../workbench-job.ts'
 export type JobEnd = Pick<WorkbenchJob, 'state' | 'exitCode' | 'reason'>
 
 /** Returns why an ended or lost job did not succeed; null if it did. The sentence has no output, so it may leave the server. */
-export function failureOf({ state, exitCode, reason }: JobEnd): string | null {
+export function describeFailure({ state, exitCode, reason }: JobEnd): string | null {
   if (state === 'Finished' && exitCode === 0) return null
   // Such a reason may quote what the user's startup files have printed.
   if (state === 'Failed') return 'It could not start or continue. Its page says why.'
@@ -17,7 +17,7 @@ export function jobReport(job: JobEnd & Pick<WorkbenchJob, 'name' | 'warnings'>)
   readonly title: string
   readonly text: string
 } {
-  const failure = failureOf(job)
+  const failure = describeFailure(job)
   const title = `Job “${job.name}” ${failure === null ? 'succeeded' : 'failed'}`
   const warnings = job.warnings?.length
     ? `It has ${formatCount(job.warnings.length, 'warning')}.`

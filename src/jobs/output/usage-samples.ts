@@ -38,7 +38,7 @@ export function withNext(before: Measured | undefined, newest: Measurement): Mea
   }
 }
 
-export function sampleOf(
+export function toSample(
   { newest, count, memoryBytes }: Measured,
   before: UsageRecord | undefined,
 ): UsageRecord {

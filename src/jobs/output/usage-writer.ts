@@ -8,7 +8,7 @@ import {
   halve,
   isDue,
   MAX_SAMPLES,
-  sampleOf,
+  toSample,
   withNext,
   type Measured,
   type Measurement,
@@ -62,7 +62,7 @@ export class UsageWriter {
   /** Writes a sample of the measurements since the last one. Throws the errors of node:fs. */
   async flush(): Promise<void> {
     if (this.#measured === undefined) return
-    const all = [...this.#kept, sampleOf(this.#measured, this.#kept.at(-1))]
+    const all = [...this.#kept, toSample(this.#measured, this.#kept.at(-1))]
     if (all.length <= MAX_SAMPLES) {
       await this.#append(all.slice(-1))
       this.#kept = all

@@ -11,7 +11,7 @@ import {
   AGENT_TLS,
   type AgentDestination,
   agentPorts,
-  identityOf,
+  formatIdentity,
   OPENED,
 } from './agent-protocol.ts'
 import { joinRecords } from './large-pieces.ts'
@@ -125,7 +125,7 @@ async function open(
     host: place.host,
     port: place.port,
     secureContext,
-    pskCallback: () => ({ psk: key, identity: identityOf(destination) }),
+    pskCallback: () => ({ psk: key, identity: formatIdentity(destination) }),
     // Refuses servers that present a certificate instead of the key, whatever NODE_TLS_REJECT_UNAUTHORIZED says.
     rejectUnauthorized: true,
     highWaterMark: BUFFER_BYTES,

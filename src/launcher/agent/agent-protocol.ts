@@ -59,14 +59,14 @@ export function agentPorts(key: Buffer, range = AGENT_PORTS): readonly number[] 
 }
 
 /** Returns the identity of the pre-shared key, which names the destination. */
-export function identityOf(destination: AgentDestination): string {
+export function formatIdentity(destination: AgentDestination): string {
   if (typeof destination === 'string') return destination
   const { address, port } = destination
   return `port:${address === '::1' ? '[::1]' : address}:${port}`
 }
 
 /** Parses an identity. Returns undefined if it names no destination. */
-export function destinationOf(identity: string): AgentDestination | undefined {
+export function parseDestination(identity: string): AgentDestination | undefined {
   if (identity === 'ide' || identity === 'questions' || identity === 'ssh') return identity
   const [, address, port] = /^port:(127\.0\.0\.1|\[::1\]):([1-9]\d{0,4})$/.exec(identity) ?? []
   if (address === undefined || Number(port) > 65_535) return undefined

@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { createServer, type Server, type TLSSocket } from 'node:tls'
 import { systemCode } from '../../errors.ts'
 import type { JobPort } from '../service/job.ts'
-import { AGENT_TLS, type AgentDestination, destinationOf, OPENED } from './agent-protocol.ts'
+import { AGENT_TLS, type AgentDestination, parseDestination, OPENED } from './agent-protocol.ts'
 import { readInto, writeJoined } from './large-pieces.ts'
 import type { SessionProcesses } from './session-processes.ts'
 import { connectToSshFront } from './ssh-socket.ts'
@@ -130,7 +130,7 @@ class AgentServer {
   }
 
   #keyFor(socket: TLSSocket, identity: string): Buffer | null {
-    const destination = destinationOf(identity)
+    const destination = parseDestination(identity)
     if (destination === undefined) return null
     this.#destinations.set(socket, destination)
     return this.#deps.key

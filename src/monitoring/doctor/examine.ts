@@ -17,7 +17,7 @@ export async function examine(
   signal: AbortSignal,
 ): Promise<Examined> {
   const begin = performance.now()
-  const finding = await check.run(context).catch((error: unknown) => findingOf(error))
+  const finding = await check.run(context).catch((error: unknown) => toFinding(error))
   signal.throwIfAborted()
   const { name, area, looksAt, dependsOn = [] } = check
   return {
@@ -31,7 +31,7 @@ export async function examine(
 }
 
 /** Returns the finding of a check that has thrown this error. */
-export function findingOf(error: unknown): Finding {
+export function toFinding(error: unknown): Finding {
   const says = errorMessage(error)
   return error instanceof CheckSkipped ? { result: 'skipped', says } : { result: 'failed', says }
 }

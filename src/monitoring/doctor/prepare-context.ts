@@ -5,7 +5,7 @@ import { LauncherClient } from '../../launcher/service/client.ts'
 import { Semaphore } from '../../launcher/service/semaphore.ts'
 import { knownNodeName } from '../../nodes/node-name.ts'
 import { connectDatabase, type Database } from '../../database/connect.ts'
-import { addressOf } from '../../supervisor/address.ts'
+import { formatAddress } from '../../supervisor/address.ts'
 import { findInstance } from '../../supervisor/instance-file.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import type { DoctorContext, DoctorOptions, Life } from './doctor-context.ts'
@@ -23,7 +23,7 @@ export function prepareContext({
   const { config, log, user } = options
   const { launcherSocket, launcherKey, clusterKey } = dataPaths(config)
   const instance = findInstance(config)
-  const address = instance?.address ?? addressOf(config.server.host, config.server.port)
+  const address = instance?.address ?? formatAddress(config.server.host, config.server.port)
   const launcher = new LauncherClient({ socket: launcherSocket, keyFile: launcherKey })
   let opened: Promise<Database> | undefined
   let asked: DoctorPeers | undefined

@@ -108,7 +108,10 @@ export function refusalHeader(code: ErrorCode): string | undefined {
 }
 
 /** Returns why another node did not accept a request; undefined for a normal response. */
-export function refusalOf(status: number, headers: IncomingHttpHeaders): AtelierError | undefined {
+export function parseRefusal(
+  status: number,
+  headers: IncomingHttpHeaders,
+): AtelierError | undefined {
   if (status === 421 && headers[REFUSALS.SESSION_MOVED] !== undefined) {
     return new AtelierError('SESSION_MOVED')
   }

@@ -36,7 +36,7 @@ export function aclKindOf(attributes: Attributes, path: string): AclKind {
  * Returns the extended attributes that open a file or folder to the members only. Editors get
  * what the owner has in `mode`, so that programs stay executable and Git's objects read-only.
  */
-export function aclOf(
+export function buildAcl(
   kind: AclKind,
   grants: Grants,
   { mode, isFolder }: { readonly mode: number; readonly isFolder: boolean },

@@ -21,14 +21,14 @@ export function bindAttributes(koffi: typeof Koffi): Attributes {
     },
     write(path, all) {
       for (const [name, value] of all) {
-        if (setxattr(path, name, value, value.length, 0) !== 0) throw errorOf(koffi.errno())
+        if (setxattr(path, name, value, value.length, 0) !== 0) throw toError(koffi.errno())
       }
     },
   }
 }
 
 /** Returns an error number of the C library as an error with a code. */
-export function errorOf(errno: number): Error {
+export function toError(errno: number): Error {
   const code = getSystemErrorName(-errno)
   return Object.assign(new Error(code), { code })
 }

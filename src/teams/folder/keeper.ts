@@ -3,7 +3,7 @@ import { arch, setegid, seteuid, setgroups } from 'node:process'
 import koffi from 'koffi'
 import type { TeamWork } from '../../launcher/service/team-folders.ts'
 import { loadLibrary } from '../../system/linux/libc.ts'
-import { bindAttributes, errorOf } from './attributes.ts'
+import { bindAttributes, toError } from './attributes.ts'
 
 const libc = loadLibrary('libc.so.6')
 const capget = libc.func('capget', 'int', ['void *', 'void *'])
@@ -81,5 +81,5 @@ export function lockByte(descriptor: number, offset: number): void {
 }
 
 function check(result: number): void {
-  if (result !== 0) throw errorOf(koffi.errno())
+  if (result !== 0) throw toError(koffi.errno())
 }

@@ -1,7 +1,7 @@
 import * as fs from 'node:fs'
 import type { TeamWork, UnchangedReason } from '../../launcher/service/team-folders.ts'
 import { succeeds } from '../../system/fallbacks.ts'
-import { ACL_NAMES, type AclKind, aclOf, grantsIn } from './acl.ts'
+import { ACL_NAMES, type AclKind, buildAcl, grantsIn } from './acl.ts'
 import { type EntryStep, entryStep, SET_IDS, type TeamRelation } from './entry-step.ts'
 import { HardLinks } from './hard-links.ts'
 import { attributes, type FolderOwner } from './keeper.ts'
@@ -130,7 +130,7 @@ export class SharedTree {
   }
 
   #aclOf(found: fs.Stats) {
-    return aclOf(this.#deps.kind, this.#grants, {
+    return buildAcl(this.#deps.kind, this.#grants, {
       mode: found.mode,
       isFolder: found.isDirectory(),
     })

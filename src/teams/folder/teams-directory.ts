@@ -4,7 +4,7 @@ import { pid, umask } from 'node:process'
 import { systemCode } from '../../errors.ts'
 import type { TeamWork } from '../../launcher/service/team-folders.ts'
 import { TEAMS_MARKER } from '../team.ts'
-import { type AclKind, aclKindOf, aclOf } from './acl.ts'
+import { type AclKind, aclKindOf, buildAcl } from './acl.ts'
 import { attributes, exists, type FolderOwner } from './keeper.ts'
 
 /** Gives the keeper a directory that is missing, or empty and root's. Where that fails, `openDirectory` has the advice. */
@@ -43,7 +43,7 @@ export function tryAcls(directory: string, kind: AclKind, keeper: FolderOwner): 
   let finding = 'the umask overrides them, as on NFS before 4.2'
   try {
     const grants = [{ isGroup: false, id: keeper.uid, canWrite: true }]
-    attributes.write(folder, aclOf(kind, grants, { mode: 0, isFolder: true }))
+    attributes.write(folder, buildAcl(kind, grants, { mode: 0, isFolder: true }))
     umask(0o077)
     fs.writeFileSync(join(folder, 'file'), '')
     if ((fs.statSync(join(folder, 'file')).mode & 0o060) === 0o060) return

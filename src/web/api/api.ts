@@ -64,7 +64,7 @@ export class Api {
     this.#deps.clock.observe(response.headers.get('date'))
     const text = await response.text().catch(() => '')
     if (response.ok) return (text === '' ? null : JSON.parse(text)) as T
-    const error = errorOf(response.status, text)
+    const error = parseApiError(response.status, text)
     if (error.status === 401 && !OF_SIGN_IN.has(error.code)) this.#deps.onNotSignedIn()
     throw error
   }
@@ -79,7 +79,7 @@ export class Api {
     // An empty file has no first byte.
     if (response.status === 416) return { bytes: new Uint8Array(), size: 0, version: null }
     if (!response.ok) {
-      const error = errorOf(response.status, await response.text().catch(() => ''))
+      const error = parseApiError(response.status, await response.text().catch(() => ''))
       if (error.status === 401) this.#deps.onNotSignedIn()
       throw error
     }
@@ -125,7 +125,7 @@ export class Api {
 }
 
 /** Returns the error in a response; its text may be a page of a load balancer. */
-export function errorOf(status: number, text: string): ApiError {
+export function parseApiError(status: number, text: string): ApiError {
   try {
     const { error } = JSON.parse(text) as { error: Record<'code' | 'message' | 'pending', unknown> }
     if (typeof error.code === 'string' && typeof error.message === 'string') {

@@ -14,7 +14,7 @@ import { LoadProblem } from '../shell/load-problem.tsx'
 import { usePageHeading } from '../shell/page.tsx'
 import { EmptyNote } from '../shell/texts.ts'
 import { AuditFilterBar } from './audit-filter-bar.tsx'
-import { apiFilter, type AuditPageFilter, parseAuditFilter, queryOf } from './audit-filter.ts'
+import { apiFilter, type AuditPageFilter, parseAuditFilter, toQuery } from './audit-filter.ts'
 import { AuditTable } from './audit-table.tsx'
 import { DownloadButton, MoreButton } from '../list/list-buttons.tsx'
 import { SmallButton } from '../shell/buttons.tsx'
@@ -36,12 +36,12 @@ function AuditList(): ReactNode {
   const [filter, change] = useAddressFilter<AuditPageFilter>({
     path: '/admin/audit',
     parse: parseAuditFilter,
-    write: queryOf,
+    write: toQuery,
   })
   const list = useAudit(filter)
   const { data, error, refetch } = list
   const items = data?.pages.flatMap((page) => page.items)
-  const isFiltered = queryOf(filter) !== ''
+  const isFiltered = toQuery(filter) !== ''
   return (
     <>
       <AdminHead title="Audit log" heading={heading} />
@@ -61,7 +61,7 @@ function AuditList(): ReactNode {
         {Object.entries(DOWNLOADS).map(([format, title]) => (
           <DownloadButton
             key={format}
-            path={`/audit/export?${queryOf({ ...apiFilter(filter), format })}`}
+            path={`/audit/export?${toQuery({ ...apiFilter(filter), format })}`}
             as={title}
           />
         ))}
@@ -87,7 +87,7 @@ function useAudit(filter: AuditPageFilter) {
     queryKey: ['audit', settled],
     initialPageParam: '',
     queryFn: ({ pageParam: cursor, signal }) => {
-      const query = queryOf({ ...apiFilter(settled), cursor })
+      const query = toQuery({ ...apiFilter(settled), cursor })
       return api.request<Page<AuditEntry>>('GET', `/audit?${query}`, { signal })
     },
     getNextPageParam: ({ next }: Page<AuditEntry>) => next,

@@ -2,7 +2,7 @@ import { IconHome } from '@tabler/icons-react'
 import { Fragment, type ReactNode } from 'react'
 import { IconButton } from '../shell/buttons.tsx'
 import styles from './files.module.css'
-import { crumbsOf } from './shown-entries.ts'
+import { toBreadcrumbs } from './shown-entries.ts'
 
 /** The path of the current folder, with links to the folders above. */
 export function Crumbs({
@@ -15,7 +15,7 @@ export function Crumbs({
   onGo: (path: string) => void
   onHome: () => void
 }): ReactNode {
-  const crumbs = path === null ? [] : crumbsOf(path)
+  const crumbs = path === null ? [] : toBreadcrumbs(path)
   return (
     <nav aria-label="Parent folders" className={styles['crumbs']}>
       <IconButton aria-label="Home folder" title="Home folder" onClick={onHome}>

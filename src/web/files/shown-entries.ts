@@ -40,7 +40,7 @@ export function pathOf(folder: string, name: string): string {
 }
 
 /** Returns the folders from the root to this one, with their names and paths. */
-export function crumbsOf(
+export function toBreadcrumbs(
   path: string,
 ): readonly { readonly name: string; readonly path: string }[] {
   const names = path.split('/').filter(Boolean)

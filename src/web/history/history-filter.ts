@@ -37,8 +37,8 @@ export function parseHistoryFilter(query: string): HistoryFilter {
     kind: one('kind', WORK_KINDS),
     ide: IDE_NAME.exec(parameters.get('ide') ?? '')?.[0] ?? null,
     state: one('state', END_STATES),
-    from: dayOf(parameters.get('from')),
-    to: dayOf(parameters.get('to')),
+    from: parseDay(parameters.get('from')),
+    to: parseDay(parameters.get('to')),
   }
 }
 
@@ -70,7 +70,7 @@ export function apiQuery(
 }
 
 /** Returns the text if it is a day, such as `2026-01-31`. */
-export function dayOf(text: string | null): string | null {
+export function parseDay(text: string | null): string | null {
   if (text === null || !/^\d{4}-\d\d-\d\d$/.test(text)) return null
   return Number.isNaN(Date.parse(text)) ? null : text
 }

@@ -11,7 +11,7 @@ export function isStopping({ state, desired }: Pick<JobView, 'state' | 'desired'
  * Explains the state of a job in a sentence; null if the state needs no explanation. `now` is the
  * server's time in ms.
  */
-export function reasonOf(
+export function describeJobState(
   job: Pick<JobView, 'state' | 'desired' | 'reason' | 'reachable' | 'node'> & OutlookView,
   now: number,
 ): string | null {
@@ -33,9 +33,9 @@ export function reasonOf(
   }
 }
 
-/** Like `reasonOf`, without the exit code that the sign of a finished job shows beside it. */
-export function rowReasonOf(job: JobView, now: number): string | null {
-  const reason = reasonOf(job, now)
+/** Like `describeJobState`, without the exit code that the sign of a finished job shows beside it. */
+export function describeJobStateInRow(job: JobView, now: number): string | null {
+  const reason = describeJobState(job, now)
   if (job.state !== 'Finished' || job.desired !== 'running') return reason
   return reason?.replace(/^It ended with exit code \d+(: |\.$)/, '') || null
 }

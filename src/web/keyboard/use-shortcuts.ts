@@ -35,7 +35,7 @@ export function useShortcuts(actions: Readonly<Record<string, () => void>>): voi
     if (!shortcuts) return undefined
     const onKeyDown = (event: KeyboardEvent): void => {
       const typing = event.target instanceof Element && event.target.closest(TYPING) !== null
-      const key = shortcutOf(event, { typing, covered: document.querySelector(COVER) !== null })
+      const key = toShortcut(event, { typing, covered: document.querySelector(COVER) !== null })
       const action = key === null ? undefined : latest.current[key]
       if (action === undefined) return
       // Otherwise the key would be typed into the field that the action focuses.
@@ -48,7 +48,7 @@ export function useShortcuts(actions: Readonly<Record<string, () => void>>): voi
 }
 
 /** Returns the key if the event may be a shortcut: a single key, not held down, not while typing or in a dialog. */
-export function shortcutOf(press: KeyPress, { typing, covered }: KeyPlace): string | null {
+export function toShortcut(press: KeyPress, { typing, covered }: KeyPlace): string | null {
   if (typing || covered || press.defaultPrevented || press.repeat || press.isComposing) return null
   if (press.ctrlKey || press.altKey || press.metaKey) return null
   return press.key.length === 1 ? press.key.toLowerCase() : null

@@ -16,7 +16,11 @@ const FRESH_MS = 60_000
  * Compares two versions of a job and returns the notification to show: the job ended, was lost or came back. Null if there is
  * none. `time` is the server's time in ms.
  */
-export function jobNewsOf(before: JobView | undefined, now: JobView, time: number): JobNews | null {
+export function detectJobNews(
+  before: JobView | undefined,
+  now: JobView,
+  time: number,
+): JobNews | null {
   if (before === undefined) {
     const isFresh = now.endedAt !== null && time - Date.parse(now.endedAt) < FRESH_MS
     if (!isFresh || !isFinalJob(now.state)) return null

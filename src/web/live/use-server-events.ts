@@ -9,7 +9,7 @@ import type { Items, SessionUsage, SessionView } from '../api/session-view.ts'
 import { labelOf } from '../ides/ide-title.ts'
 import { type News, notifyByBrowser } from './browser-notifications.ts'
 import { doublingPause } from './reconnecting-source.ts'
-import { jobNewsOf } from './job-news.ts'
+import { detectJobNews } from './job-news.ts'
 import { notifyJobNews } from './notify-job-news.tsx'
 import { canShare, SharedSource, tabsNamed } from './shared-source.ts'
 
@@ -56,7 +56,7 @@ export function useServerEvents(): { readonly lost: boolean; readonly retry: () 
       events: {
         session: (data) => {
           const session = data as SessionView
-          const news = newsOf(cache.latest(session.id), session)
+          const news = detectNews(cache.latest(session.id), session)
           void cache.apply(session)
           if (news !== null && settings.current().notify && document.hidden) {
             notifyByBrowser({ ...news, tag: session.id })
@@ -64,7 +64,7 @@ export function useServerEvents(): { readonly lost: boolean; readonly retry: () 
         },
         job: (data) => {
           const job = data as JobView
-          const news = jobNewsOf(
+          const news = detectJobNews(
             reported.get(job.id) ?? unfinished(jobs.latest(job.id)),
             job,
             clock.now(),
@@ -113,7 +113,7 @@ function useListening(): boolean {
 }
 
 /** Compares two versions of a session and returns the notification to show: ready, failed, lost or back; null if none. */
-export function newsOf(before: SessionView | undefined, now: SessionView): News | null {
+export function detectNews(before: SessionView | undefined, now: SessionView): News | null {
   if (before === undefined || before.state === now.state) return null
   const label = labelOf(now)
   if (now.state === 'Active' && before.state === 'Starting') {

@@ -42,7 +42,7 @@ export function foundOffers(
 }
 
 /** Says which resources an app needs; null if it takes any. */
-export function needsOf({ title, least: { cpus, memoryMib, gpus } }: AppJson): string | null {
+export function describeNeeds({ title, least: { cpus, memoryMib, gpus } }: AppJson): string | null {
   const needs = [
     cpus && `${cpus} ${cpus === 1 ? 'processor' : 'processors'}`,
     memoryMib && `${Number((memoryMib / 1024).toFixed(2))} GiB of memory`,

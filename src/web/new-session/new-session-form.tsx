@@ -21,7 +21,7 @@ import { allowedIdes } from './allowed-ides.ts'
 import { AppFields, useAppEntries } from './app-fields.tsx'
 import { IdeChoice } from './ide-choice.tsx'
 import styles from './ide-option.module.css'
-import { needsOf, offerOfApp } from './ide-offers.ts'
+import { describeNeeds, offerOfApp } from './ide-offers.ts'
 import { offeredVersions, usesLanguage } from './offered-versions.ts'
 import { offeredIde, rememberIde } from './remembered-ide.ts'
 import { sessionsLeft, type SessionsLeft } from './sessions-left.ts'
@@ -73,7 +73,7 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
   }
   const usable = offered?.some((ide) => ide.name === chosen && ide.state === 'installed') === true
   usePrefetchedIde(chosen ?? undefined)
-  const needs = app && needsOf(app)
+  const needs = app && describeNeeds(app)
 
   const submit = (event: FormEvent): void => {
     event.preventDefault()

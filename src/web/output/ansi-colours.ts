@@ -32,7 +32,7 @@ const SIXTEEN: readonly Rgb[] = [
 const STEPS = [0, 95, 135, 175, 215, 255] as const
 
 /** Converts the colour class and true colour of anser to a colour; null if there is none. */
-export function colourOf(name: string | null, trueColour: string | null): Rgb | null {
+export function parseColour(name: string | null, trueColour: string | null): Rgb | null {
   if (name === null) return null
   if (name === 'ansi-truecolor') return rgbOf(trueColour)
   const palette = /^ansi-palette-(\d+)$/.exec(name)

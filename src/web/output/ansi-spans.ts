@@ -1,6 +1,6 @@
 import Anser from 'anser'
-import { ANSI_NAMES, colourOf, GROUNDS } from './ansi-colours.ts'
-import { cssOf, inkOn, readableOn } from './contrast.ts'
+import { ANSI_NAMES, parseColour, GROUNDS } from './ansi-colours.ts'
+import { toCss, inkOn, readableOn } from './contrast.ts'
 import { shownLine } from './escape-sequences.ts'
 
 /** A text style with a CSS class. */
@@ -23,7 +23,7 @@ type Colours = Readonly<Record<'fg' | 'bg' | 'fg_truecolor' | 'bg_truecolor', st
 const STYLES = new Set<string>(['bold', 'dim', 'italic', 'underline', 'strikethrough'])
 
 /** Splits a line into styled parts; `before` are the styles at its start. Only `text` contains user data. */
-export function spansOf(line: string, before = ''): readonly Span[] {
+export function parseSpans(line: string, before = ''): readonly Span[] {
   const shown = shownLine(line)
   const text = before + shown
   if (!text.includes('\u001b')) return shown === '' ? [] : [plainSpan(shown)]
@@ -34,20 +34,20 @@ function spanOf(entry: Anser.AnserJsonEntry): Span {
   const colours: Colours = entry
   const { fg, bg } = colours
   const styles = entry.decorations.filter((style) => STYLES.has(style)) as SpanStyle[]
-  const ground = colourOf(bg, colours.bg_truecolor)
-  const front = colourOf(fg, colours.fg_truecolor)
+  const ground = parseColour(bg, colours.bg_truecolor)
+  const front = parseColour(fg, colours.fg_truecolor)
   const look = { text: entry.content, styles: [...new Set(styles)] }
   if (ground !== null) {
-    const ink = cssOf(readableOn(ground, front ?? inkOn(ground)))
-    return { ...look, colour: null, ink: { light: ink, dark: ink }, ground: cssOf(ground) }
+    const ink = toCss(readableOn(ground, front ?? inkOn(ground)))
+    return { ...look, colour: null, ink: { light: ink, dark: ink }, ground: toCss(ground) }
   }
   const named = ANSI_NAMES.find((name) => `ansi-${name}` === fg)
   if (front === null || named !== undefined) {
     return { ...look, colour: named ?? null, ink: null, ground: null }
   }
   const ink = {
-    light: cssOf(readableOn(GROUNDS.light, front)),
-    dark: cssOf(readableOn(GROUNDS.dark, front)),
+    light: toCss(readableOn(GROUNDS.light, front)),
+    dark: toCss(readableOn(GROUNDS.dark, front)),
   }
   return { ...look, colour: null, ink, ground: null }
 }

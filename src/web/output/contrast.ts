@@ -6,7 +6,7 @@ const BLACK: Rgb = [0, 0, 0]
 const WHITE: Rgb = [255, 255, 255]
 
 /** Computes the contrast of two colours as defined by WCAG 2.2, 1 to 21. */
-export function contrastOf(a: Rgb, b: Rgb): number {
+export function contrastRatio(a: Rgb, b: Rgb): number {
   const [dark, light] = [luminance(a), luminance(b)].toSorted((x, y) => x - y) as [number, number]
   return (light + 0.05) / (dark + 0.05)
 }
@@ -16,17 +16,17 @@ export function readableOn(ground: Rgb, colour: Rgb): Rgb {
   const towards = inkOn(ground)
   for (let part = 0; part < 1; part += 0.05) {
     const mixed = mix(colour, towards, part)
-    if (contrastOf(mixed, ground) >= MIN_CONTRAST) return mixed
+    if (contrastRatio(mixed, ground) >= MIN_CONTRAST) return mixed
   }
   return towards
 }
 
 /** Returns black or white, whichever has more contrast on `ground`. */
 export function inkOn(ground: Rgb): Rgb {
-  return contrastOf(ground, BLACK) > contrastOf(ground, WHITE) ? BLACK : WHITE
+  return contrastRatio(ground, BLACK) > contrastRatio(ground, WHITE) ? BLACK : WHITE
 }
 
-export function cssOf([red, green, blue]: Rgb): string {
+export function toCss([red, green, blue]: Rgb): string {
   return `rgb(${red} ${green} ${blue})`
 }
 

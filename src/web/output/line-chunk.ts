@@ -23,7 +23,7 @@ export interface LineChunk {
 }
 
 /** Builds a chunk from a response of the API; its first line begins with the styles `before`. */
-export function chunkOf({ lines, bytes }: LinesResponse, before: string): LineChunk {
+export function toChunk({ lines, bytes }: LinesResponse, before: string): LineChunk {
   let style = before
   let length = 0
   const shown = lines.slice(0, CHUNK_LINES).map(({ text, type }) => {

@@ -1,6 +1,6 @@
 import {
   CHUNK_LINES,
-  chunkOf,
+  toChunk,
   chunksOf,
   chunksToForget,
   isStale,
@@ -137,7 +137,7 @@ export class LineWindows {
 
   #keep(index: number, response: LinesResponse, wanted: readonly number[]): void {
     this.#chunks.delete(index)
-    this.#chunks.set(index, chunkOf(response, this.#chunks.get(index - 1)?.after ?? ''))
+    this.#chunks.set(index, toChunk(response, this.#chunks.get(index - 1)?.after ?? ''))
     for (const old of chunksToForget(this.#chunks, wanted, LIMITS)) this.#chunks.delete(old)
     const { total, bytes, complete } = response
     const size = grownSize(this.#state.size, { lines: total, bytes, complete })

@@ -1,6 +1,6 @@
 import { memo, type CSSProperties, type ReactNode } from 'react'
 import ansi from './ansi.module.css'
-import { spansOf } from './ansi-spans.ts'
+import { parseSpans } from './ansi-spans.ts'
 import type { ShownLine } from './line-chunk.ts'
 import { markMatches, type MarkedSpan } from './mark-matches.ts'
 import styles from './output.module.css'
@@ -52,7 +52,7 @@ export const OutputRow = memo(function OutputRow({
 })
 
 function pieces(line: ShownLine, marks: Marks | null): ReactNode {
-  const spans = spansOf(line.text, line.before)
+  const spans = parseSpans(line.text, line.before)
   return markMatches(spans, marks?.text ?? '', marks?.matchCase ?? false).map(piece)
 }
 

@@ -26,7 +26,7 @@ export const USUAL_CHOICE: CronChoice = {
 }
 
 /** Builds the cron expression of a choice; empty if no time is chosen. */
-export function cronOf({ preset, time, weekday, day, cron }: CronChoice): string {
+export function toCron({ preset, time, weekday, day, cron }: CronChoice): string {
   if (preset === 'custom') return cron.trim()
   const [hour, minute] = time.split(':').map(Number)
   if (hour === undefined || minute === undefined || Number.isNaN(hour + minute)) return ''
@@ -45,7 +45,7 @@ export function cronOf({ preset, time, weekday, day, cron }: CronChoice): string
 }
 
 /** Finds the choice for a cron expression; `custom` if no other one fits. */
-export function choiceOf(cron: string): CronChoice {
+export function parseCronChoice(cron: string): CronChoice {
   const written = cron.trim()
   const [minute = '', hour = '', day = '', , weekday = ''] = written.split(/\s+/)
   const at = `${hour === '*' ? '00' : hour.padStart(2, '0')}:${minute.padStart(2, '0')}`
@@ -58,7 +58,7 @@ export function choiceOf(cron: string): CronChoice {
     day: /^([1-9]|[12]\d|3[01])$/.test(day) ? Number(day) : USUAL_CHOICE.day,
   }
   const preset = PRESETS.find(
-    (each) => each !== 'custom' && cronOf({ ...base, preset: each }) === written,
+    (each) => each !== 'custom' && toCron({ ...base, preset: each }) === written,
   )
   return { ...base, preset: preset ?? 'custom' }
 }

@@ -9,7 +9,7 @@ import { problemsByField } from '../jobs/new/problems-by-field.ts'
 import { useJobChoices } from '../jobs/new/use-job-choices.ts'
 import { useJobForm } from '../jobs/new/use-job-form.ts'
 import { DialogButtons } from '../shell/buttons.tsx'
-import { choiceOf, cronOf } from './cron-choice.ts'
+import { parseCronChoice, toCron } from './cron-choice.ts'
 import { readCron } from './cron-reading.ts'
 import type { ScheduleView } from './schedule-view.ts'
 import { TimingFields, type TimingDraft } from './timing-fields.tsx'
@@ -47,7 +47,7 @@ function EditForm({
   const { request } = schedule
   const [name, setName] = useState(schedule.name)
   const [timing, setTiming] = useState<TimingDraft>(() => ({
-    choice: choiceOf(schedule.cron),
+    choice: parseCronChoice(schedule.cron),
     timeZone: schedule.timeZone,
     missed: schedule.missed,
     overlap: schedule.overlap,
@@ -65,7 +65,7 @@ function EditForm({
   const onSubmit = (event: FormEvent): void => {
     event.preventDefault()
     const { choice, ...rules } = timing
-    const cron = cronOf(choice)
+    const cron = toCron(choice)
     const isRight = readCron(cron, timing.timeZone, Date.now()).problem === null
     if (change.isPending || !form.attempt() || !isRight) return
     const changes = {

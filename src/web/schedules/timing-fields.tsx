@@ -4,7 +4,7 @@ import { formatMoment } from '../format/format-moment.ts'
 import { useNow } from '../live/use-now.ts'
 import { ValueSelect } from '../shell/value-select.tsx'
 import { Hint } from '../shell/texts.ts'
-import { cronOf, PRESETS, type CronChoice, type CronPreset } from './cron-choice.ts'
+import { toCron, PRESETS, type CronChoice, type CronPreset } from './cron-choice.ts'
 import { ownTimeZone, readCron } from './cron-reading.ts'
 import styles from './schedules.module.css'
 
@@ -46,7 +46,7 @@ export function TimingFields({
           label="How often"
           data={PRESETS.map((value) => ({ value, label: PRESET_TITLES[value] }))}
           value={choice.preset}
-          onChange={(preset) => choose({ preset, cron: cronOf(choice) || choice.cron })}
+          onChange={(preset) => choose({ preset, cron: toCron(choice) || choice.cron })}
         />
         {choice.preset === 'weekly' && (
           <ValueSelect
@@ -110,7 +110,7 @@ export function TimingFields({
           limit={200}
         />
       </div>
-      <Reading cron={cronOf(choice)} timeZone={timeZone} />
+      <Reading cron={toCron(choice)} timeZone={timeZone} />
       <div className={styles['when']}>
         <ValueSelect
           label="If the servers were down at that time"

@@ -24,11 +24,11 @@ const TEXTS: Readonly<Record<SignInReason, string>> = {
 export function reasonHere(history: unknown, search: string): SignInReason | null {
   // The server sends this value to the provider, which returns it after signing out.
   const isBack = new URLSearchParams(search).get('state') === 'signed-out'
-  return reasonOf(history) ?? (isBack ? 'signed-out' : null)
+  return parseSignInReason(history) ?? (isBack ? 'signed-out' : null)
 }
 
 /** Checks a reason from the browser's history, which can contain any value; null if it is invalid. */
-export function reasonOf(reason: unknown): SignInReason | null {
+export function parseSignInReason(reason: unknown): SignInReason | null {
   return SIGN_IN_REASONS.find((each) => each === reason) ?? null
 }
 

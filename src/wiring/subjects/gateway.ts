@@ -12,7 +12,7 @@ import { PostgresUsedCodes } from '../../database/stores/auth/used-app-codes.ts'
 import { AtelierError } from '../../errors.ts'
 import { IdeFiles } from '../../gateway/ide-files/ide-files.ts'
 import { SessionProxy } from '../../gateway/proxy/session-proxy.ts'
-import { routingOf } from '../../gateway/request-guard.ts'
+import { resolveRouting } from '../../gateway/request-guard.ts'
 import { WebApps } from '../../gateway/web-apps.ts'
 import type { Ides } from '../../ides/ides.ts'
 import { SharedFiles } from '../../ides/static-files/shared-files.ts'
@@ -72,7 +72,7 @@ function webAppAccess(
   })
   const webApps = new WebApps({
     domain: () => live.config.routing.app_domain,
-    publicUrl: () => routingOf(live.config, joined).publicUrl,
+    publicUrl: () => resolveRouting(live.config, joined).publicUrl,
     clientOf,
     signIns,
     access,

@@ -4,7 +4,7 @@ import { peerRoutes } from '../../api/nodes/peer.ts'
 import type { Clients } from '../../auth/clients.ts'
 import { fingerprints } from '../../config/fingerprints.ts'
 import type { RunAs } from '../../ides/environments/versions.ts'
-import { addressesOf } from '../../nodes/own-addresses.ts'
+import { resolveHost } from '../../nodes/own-addresses.ts'
 import { reach } from '../../nodes/peers/peer-client.ts'
 import { PeerReports } from '../../nodes/peers/peer-reports.ts'
 import { findAccount } from '../../system/accounts/accounts.ts'
@@ -35,7 +35,7 @@ export function wirePeerRoutes(
       isFromPeer,
       reports,
       usage,
-      addressesOf,
+      addressesOf: resolveHost,
       examination,
       gossip: membership,
       stopping,

@@ -15,7 +15,7 @@ import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { unzipSync } from 'fflate'
 import t from 'tap'
-import { partOf } from '../../../src/files/file-content.ts'
+import { parseRange } from '../../../src/files/file-content.ts'
 import { problemWith } from '../../../src/files/problems.ts'
 import { needs } from '../../fixtures/needs.ts'
 import { actAsOrdinaryUser } from '../../fixtures/ordinary-user.ts'
@@ -159,13 +159,13 @@ t.test('a download continues with Range, unless the file has changed', async (t)
 })
 
 t.test('ranges follow RFC 9110', async (t) => {
-  t.strictSame(partOf('bytes=0-0', 10), { from: 0, to: 1 })
-  t.strictSame(partOf('bytes=-3', 10), { from: 7, to: 10 })
-  t.strictSame(partOf('bytes=-30', 10), { from: 0, to: 10 })
-  t.strictSame(partOf('bytes=5-99', 10), { from: 5, to: 10 })
-  t.equal(partOf('bytes=-0', 10), 'outside')
+  t.strictSame(parseRange('bytes=0-0', 10), { from: 0, to: 1 })
+  t.strictSame(parseRange('bytes=-3', 10), { from: 7, to: 10 })
+  t.strictSame(parseRange('bytes=-30', 10), { from: 0, to: 10 })
+  t.strictSame(parseRange('bytes=5-99', 10), { from: 5, to: 10 })
+  t.equal(parseRange('bytes=-0', 10), 'outside')
   for (const other of [undefined, 'bytes=1-2,4-5', 'bytes=5-1', 'lines=1-2', 'bytes=-']) {
-    t.equal(partOf(other, 10), undefined, other ?? 'none')
+    t.equal(parseRange(other, 10), undefined, other ?? 'none')
   }
 })
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { proxiedUser } from '../../../src/auth/clients.ts'
-import { identityOf } from '../../../src/auth/openid/identity.ts'
+import { parseIdentity } from '../../../src/auth/openid/identity.ts'
 import { readNameList } from '../../../src/auth/users/name-list.ts'
 import { LINUX_NAME, linuxName } from '../../../src/system/accounts/linux-name.ts'
 import { sectionOf } from '../../fixtures/clients/follow-page.ts'
@@ -27,8 +27,8 @@ t.test('every name gives a usable one, and similar names give different ones', a
 
 t.test('a provider may send any name only if Atelier derives the account', async (t) => {
   const rules = { user: 'name', domains: [], groups: [], trustsPlainNames: false }
-  t.throws(() => identityOf({ name: '2026' }, rules), /cannot be the name/)
-  t.equal(identityOf({ name: '2026' }, { ...rules, derivesNames: true }).user, '2026')
+  t.throws(() => parseIdentity({ name: '2026' }, rules), /cannot be the name/)
+  t.equal(parseIdentity({ name: '2026' }, { ...rules, derivesNames: true }).user, '2026')
 })
 
 t.test('a proxy may send a name in UTF-8 or Latin-1', async (t) => {

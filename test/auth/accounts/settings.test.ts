@@ -1,6 +1,6 @@
 import t from 'tap'
 import { loadConfig } from '../../../src/config/load.ts'
-import { risksOf } from '../../../src/monitoring/doctor/users/assigned-accounts.ts'
+import { findRisks } from '../../../src/monitoring/doctor/users/assigned-accounts.ts'
 
 const GOOD = [
   'accounts.uids="70000-99999"',
@@ -27,7 +27,7 @@ t.test(
   'the doctor warns of Slurm, subordinate ids, open admission and unmarked homes',
   async (t) => {
     const said = (subordinate: string, ...more: string[]) =>
-      risksOf(configOf(...more), subordinate)
+      findRisks(configOf(...more), subordinate)
         .map(({ says }) => says)
         .join()
     t.equal(said('debian:100000:65536\n', 'auth.required_group=lab'), '')

@@ -1,7 +1,7 @@
 import t from 'tap'
 import {
   claimRules,
-  identityOf,
+  parseIdentity,
   lacksAddress,
   lacksGroups,
   tooManyGroups,
@@ -24,7 +24,7 @@ const userOf = (
     readonly domains?: readonly string[]
     readonly trustsPlainNames?: boolean
   } = {},
-) => identityOf(claims, { ...RULES, ...rules }).user
+) => parseIdentity(claims, { ...RULES, ...rules }).user
 
 t.test('a claim names the account', (t) => {
   t.equal(userOf({ preferred_username: 'alice' }), 'alice')
@@ -164,7 +164,7 @@ t.test('groups come from several claims of several forms', (t) => {
     realm_access: { roles: ['editor'] },
   }
   const rules = { ...RULES, groups: ['groups', 'roles', 'realm_access.roles', 'none.at.all'] }
-  t.strictSame(identityOf(claims, rules).groups, [
+  t.strictSame(parseIdentity(claims, rules).groups, [
     'staff',
     'Domain Users',
     'a:b',
@@ -180,7 +180,7 @@ t.test('groups come from several claims of several forms', (t) => {
 
 t.test('invalid ids and homes count as missing', (t) => {
   const of = (claims: Claims) => {
-    const { uid, gid, home } = identityOf({ preferred_username: 'alice', ...claims }, RULES)
+    const { uid, gid, home } = parseIdentity({ preferred_username: 'alice', ...claims }, RULES)
     return [uid, gid, home]
   }
   t.strictSame(of({ uidNumber: 1001, gidNumber: '100', homeDirectory: '/srv/alice' }), [
@@ -195,7 +195,7 @@ t.test('invalid ids and homes count as missing', (t) => {
 })
 
 t.test('a uid is a whole number of 32 bits, and a home an absolute path', async (t) => {
-  const of = (claims: Claims) => identityOf({ preferred_username: 'alice', ...claims }, RULES)
+  const of = (claims: Claims) => parseIdentity({ preferred_username: 'alice', ...claims }, RULES)
   for (const uidNumber of [0, 4_294_967_294]) t.equal(of({ uidNumber }).uid, uidNumber)
   for (const uidNumber of [1.5, ' 7', '7 ', '1e3', '', [7], true]) {
     t.equal(of({ uidNumber }).uid, null, JSON.stringify(uidNumber))
@@ -214,7 +214,7 @@ t.test('a path of claims leads only through own fields of objects', async (t) =>
 
 t.test('keeps at most 2,000 groups, and says what to do if the provider sends none', async (t) => {
   const groups = Array.from({ length: 2001 }, (_, at) => `group-${at}`)
-  t.equal(identityOf({ preferred_username: 'alice', groups }, RULES).groups.length, 2000)
+  t.equal(parseIdentity({ preferred_username: 'alice', groups }, RULES).groups.length, 2000)
   const warned: unknown[] = []
   const log = { ...silent, warn: (fields: unknown) => void warned.push(fields) }
   t.match(tooManyGroups('alice', log), { code: 'ACCOUNT_REFUSED', message: /too many/ })
@@ -230,7 +230,7 @@ t.test('the configuration chooses the claims and the domains', async (t) => {
   }
   const rules = claimRules({ auth, accounts: {} } as Config)
   for (const login of ['alice', 'alice@example.com']) {
-    const { user, groups } = identityOf({ login, roles: ['lab'] }, rules)
+    const { user, groups } = parseIdentity({ login, roles: ['lab'] }, rules)
     t.strictSame([user, groups], ['alice', ['lab']])
   }
 })

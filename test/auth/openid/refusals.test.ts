@@ -3,7 +3,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import t from 'tap'
 import { OpenIdProvider } from '../../../src/auth/openid/provider.ts'
-import { meaningOf } from '../../../src/auth/openid/refusals.ts'
+import { classifyRefusal } from '../../../src/auth/openid/refusals.ts'
 import type { Config } from '../../../src/config.ts'
 
 const FRESH = { hasRunOut: false, mayBeUsed: false }
@@ -14,19 +14,19 @@ t.test('a refusal ends no access if it names the token, or the token may be over
     'Offline session not active',
     'AADSTS70043: expired',
   ]) {
-    t.equal(meaningOf(text, FRESH), 'expired', text)
-    t.equal(meaningOf(`Not: ${text}`, FRESH), 'denied', 'only the beginning counts')
+    t.equal(classifyRefusal(text, FRESH), 'expired', text)
+    t.equal(classifyRefusal(`Not: ${text}`, FRESH), 'denied', 'only the beginning counts')
   }
-  t.equal(meaningOf('', { ...FRESH, hasRunOut: true }), 'expired')
-  t.equal(meaningOf('', { ...FRESH, mayBeUsed: true }), 'doubted')
-  t.equal(meaningOf('Maximum allowed refresh token reuse exceeded', FRESH), 'doubted')
+  t.equal(classifyRefusal('', { ...FRESH, hasRunOut: true }), 'expired')
+  t.equal(classifyRefusal('', { ...FRESH, mayBeUsed: true }), 'doubted')
+  t.equal(classifyRefusal('Maximum allowed refresh token reuse exceeded', FRESH), 'doubted')
 })
 
 t.test('a refusal that names a disabled user always ends access', async (t) => {
   const over = { hasRunOut: true, mayBeUsed: true }
   for (const text of ['User disabled', 'AADSTS50057: disabled']) {
-    t.equal(meaningOf(text, over), 'denied', text)
-    t.equal(meaningOf(`Not: ${text}`, over), 'expired', 'only the beginning counts')
+    t.equal(classifyRefusal(text, over), 'denied', text)
+    t.equal(classifyRefusal(`Not: ${text}`, over), 'expired', 'only the beginning counts')
   }
 })
 

@@ -4,7 +4,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { inflateRawSync } from 'node:zlib'
 import t from 'tap'
-import { reasonOf } from '../../../src/auth/openid/failures.ts'
+import { describeFailure } from '../../../src/auth/openid/failures.ts'
 import { SamlProvider } from '../../../src/auth/saml/provider.ts'
 import {
   keyPair,
@@ -21,7 +21,7 @@ import {
 const providerWith = (auth: Record<string, unknown>) =>
   new SamlProvider({ live: { config: samlConfig(auth) } })
 
-const problemOf = (provider: SamlProvider) => provider.check().then(() => 'none', reasonOf)
+const problemOf = (provider: SamlProvider) => provider.check().then(() => 'none', describeFailure)
 
 t.test("a request goes to the page in the provider's metadata", async (t) => {
   const provider = providerWith({ saml_metadata_file: privateFile(t, providerMetadata()) })

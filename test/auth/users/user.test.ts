@@ -7,7 +7,7 @@ import {
   isRevoked,
   NO_ACCOUNT,
   type Obstacle,
-  obstacleOf,
+  findObstacle,
   type User,
   userFor,
   withoutAlias,
@@ -39,7 +39,7 @@ t.test('a lock, another uid or the identity provider ends the access of a user',
   ]
   for (const [what, changes, more, obstacle] of cases) {
     const circumstances = { uid: 1000, claimsLast: 8 * HOUR, doubtLasts: HOUR, now, ...more }
-    t.equal(obstacleOf(user(changes), circumstances), obstacle, what)
+    t.equal(findObstacle(user(changes), circumstances), obstacle, what)
   }
 })
 

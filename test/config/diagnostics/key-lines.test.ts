@@ -4,7 +4,7 @@ import { parse } from 'smol-toml'
 import t from 'tap'
 import {
   keyLines,
-  lineOf,
+  findLine,
   type KeyLine,
   type TomlPath,
 } from '../../../src/config/diagnostics/key-lines.ts'
@@ -62,8 +62,8 @@ name = "two"
     found,
     expected.map(([path, line]) => ({ path, line })),
   )
-  t.equal(lineOf(found, ['server', 'host']), 6, 'a table that is defined only by its keys')
-  t.equal(lineOf(found, ['server', 'port']), undefined)
+  t.equal(findLine(found, ['server', 'host']), 6, 'a table that is defined only by its keys')
+  t.equal(findLine(found, ['server', 'port']), undefined)
   t.end()
 })
 

@@ -32,9 +32,9 @@ t.test('a SAML response signs in the browser that began, once, at any node', asy
   const [{ state, browser }, other] = [await begin(), await begin()]
   const response = samlResponse({ requestId: state })
 
-  t.equal(await two.attemptOf(other.browser, state), undefined)
+  t.equal(await two.findAttempt(other.browser, state), undefined)
   await t.rejects(two.finish(other, response), { message: /began in another browser/ })
-  t.strictSame(await two.attemptOf(browser, state), { state })
+  t.strictSame(await two.findAttempt(browser, state), { state })
   const outcomes = [one, two, one].map((node) =>
     node.finish({ state }, response).then(
       ({ identity, person }) => `${identity.user} is ${person.subject} at ${person.issuer}`,

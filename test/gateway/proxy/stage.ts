@@ -17,7 +17,7 @@ import { AtelierError } from '../../../src/errors.ts'
 import type { Ide } from '../../../src/ides/ide.ts'
 import type { Log } from '../../../src/log.ts'
 import type { SessionAccess } from '../../../src/auth/session-access.ts'
-import { clientOf } from '../../../src/auth/clients.ts'
+import { identifyClient } from '../../../src/auth/clients.ts'
 import { createHttpServer, createPeerServer } from '../../../src/gateway/http-server.ts'
 import { isSessionTraffic } from '../../../src/gateway/request-guard.ts'
 import type { PeerTls } from '../../../src/nodes/peers/peer-tls.ts'
@@ -197,7 +197,7 @@ export async function stage(
     peerTargets,
     hops,
     log,
-    clientOf: (request: IncomingMessage) => clientOf(request, hops.open(request)),
+    clientOf: (request: IncomingMessage) => identifyClient(request, hops.open(request)),
     ...(deps.waitTimes ? { waitTimes: deps.waitTimes } : undefined),
   }
   const apiForwarder = new ApiForwarder({ ...shared, node })

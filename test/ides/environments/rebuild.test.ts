@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import t, { type Test } from 'tap'
-import { readPackages, requirementOf } from '../../../src/ides/environments/python/venv-packages.ts'
+import { readPackages, toRequirement } from '../../../src/ides/environments/python/venv-packages.ts'
 import { BUILT_PROGRAM } from '../../fixtures/cluster.ts'
 import { needs } from '../../fixtures/needs.ts'
 import { until } from '../../fixtures/until.ts'
@@ -169,7 +169,7 @@ t.test('packages come from where they came from, and the last environment wins',
     new: venv({ 'both_of_them-2.0.dist-info': {} }),
   })
   const packages = await readPackages([join(folder, 'old'), join(folder, 'new')])
-  t.strictSame(packages.map((each) => requirementOf(each, false)).toSorted(), [
+  t.strictSame(packages.map((each) => toRequirement(each, false)).toSorted(), [
     '--editable=/work/link/',
     '--editable=file:///work/own',
     'both-of-them==2.0',

@@ -11,7 +11,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { type Description, obstaclesOf } from '../../../src/ides/install/ide-file.ts'
+import { type Description, findObstacles } from '../../../src/ides/install/ide-file.ts'
 import { installIde } from '../../../src/ides/install/install-ide.ts'
 import { ownProgram } from '../../../src/ides/install/installed.ts'
 import { packIdes } from '../../../src/ides/install/pack-ides.ts'
@@ -109,7 +109,7 @@ t.test('each difference of the server is an obstacle', async (t) => {
     parts: [{ ...part, programs: ['/usr/bin/R'] }],
   }
   const host = { arch: 'x64', glibc: 33, directory: '/a', has: () => true }
-  t.strictSame(obstaclesOf(file, host), [])
+  t.strictSame(findObstacles(file, host), [])
   for (const [difference, says] of [
     [{ arch: 'arm64' }, 'They are for x64, but this server has arm64.'],
     [{ glibc: 28 }, 'For VS Code, the server needs glibc 2.33, but it has 2.28.'],
@@ -117,7 +117,7 @@ t.test('each difference of the server is an obstacle', async (t) => {
     [{ has: () => false }, 'the server needs /usr/bin/R.'],
     [{ directory: '/b' }, 'They work only in /a, but the folder for IDEs is /b.'],
   ] as const) {
-    t.match(obstaclesOf(file, { ...host, ...difference }).join('\n'), says)
+    t.match(findObstacles(file, { ...host, ...difference }).join('\n'), says)
   }
 })
 

@@ -6,7 +6,7 @@ import { OutputReader } from '../../../src/jobs/output/output-reader.ts'
 import { OutputWriter } from '../../../src/jobs/output/output-writer.ts'
 import { searchLines, type FoundLines } from '../../../src/jobs/output/search-lines.ts'
 import type { OutputFiles } from '../../../src/jobs/output/output-files.ts'
-import { dispositionOf } from '../../../src/api/jobs/job-download.ts'
+import { contentDisposition } from '../../../src/api/jobs/job-download.ts'
 import { anyPrinted, plainLines, reading, withFiles } from '../../fixtures/jobs/output-files.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 
@@ -142,7 +142,8 @@ t.test('output starts at the next complete character', async (t) => {
 })
 
 t.test('the file name of a download contains only safe characters', async (t) => {
-  const name = (of: string) => /filename="(.*)"/.exec(dispositionOf({ id: 'id1', name: of }))?.[1]
+  const name = (of: string) =>
+    /filename="(.*)"/.exec(contentDisposition({ id: 'id1', name: of }))?.[1]
   t.equal(name('Fit model.R'), 'Fit-model.R-id1.txt')
   t.equal(name('../../etc/passwd'), 'etc-passwd-id1.txt')
   t.equal(name('a"; x=\r\n<b>\0'), 'a-x-b-id1.txt')

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { keptOutputOf } from '../../../src/launcher/plugins/kubernetes/kept-output.ts'
-import { apiJob, pageOf } from '../../../src/launcher/plugins/kubernetes/objects.ts'
+import { apiJob, pageSchema } from '../../../src/launcher/plugins/kubernetes/objects.ts'
 import type { KubernetesNamespace } from '../../fixtures/kubernetes/cluster.ts'
 
 /** The environment of all programs of a container. Those of other accounts are not readable. */
@@ -44,7 +44,7 @@ export async function textsOf(
   const outputs = pods.map(
     async (pod) => [pod, await kubectl('logs', pod).catch(() => '')] as const,
   )
-  const jobs = pageOf(apiJob).parse(JSON.parse(await kubectl('get', 'jobs', '--output=json')))
+  const jobs = pageSchema(apiJob).parse(JSON.parse(await kubectl('get', 'jobs', '--output=json')))
   const kept = jobs.items.map(
     (job) => [`job/${job.metadata.name}`, keptOutputOf(job)?.bytes.toString() ?? ''] as const,
   )

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { mountRisk, remoteMountOf } from '../../../src/monitoring/doctor/users/home-mount.ts'
+import { mountRisk, findRemoteMount } from '../../../src/monitoring/doctor/users/home-mount.ts'
 
 const MOUNTS = String.raw`/dev/sda1 / ext4 rw 0 0
 systemd-1 /home autofs rw 0 0
@@ -12,14 +12,14 @@ files:/other /srv/other nfs rw,hard,nolock,local_lock=all 0 0
 t.test('finds the visible mount of a path, if it is remote', async (t) => {
   const paths = ['/home', '/home/ann', '/home/local/bob', '/homes/ann', '/srv/old homes/ann']
   t.strictSame(
-    paths.map((path) => remoteMountOf(path, MOUNTS)?.source),
+    paths.map((path) => findRemoteMount(path, MOUNTS)?.source),
     ['files:/homes', 'files:/homes', undefined, undefined, 'files:/old'],
   )
 })
 
 t.test('warns of soft mounts, and in a cluster of local locks', async (t) => {
   const riskOf = (path: string, isCluster: boolean) => {
-    const mount = remoteMountOf(path, MOUNTS)
+    const mount = findRemoteMount(path, MOUNTS)
     return mount && mountRisk(mount, { isCluster })?.[0]
   }
   t.equal(riskOf('/home', true), undefined)

@@ -1,6 +1,6 @@
 import t from 'tap'
 import { fullPath, pathProblem, shortPath } from '../../../src/web/files/home-paths.ts'
-import { EMPTY_DRAFT, problemsOf, withFullPaths } from '../../../src/web/jobs/new/job-draft.ts'
+import { EMPTY_DRAFT, findProblems, withFullPaths } from '../../../src/web/jobs/new/job-draft.ts'
 
 t.test('a path that the pages show can be typed', async (t) => {
   t.equal(shortPath('/home/ann/study', '/home/ann'), '~/study')
@@ -24,7 +24,7 @@ t.test('other relative paths are refused with what would be right', async (t) =>
 t.test('the script and the working directory of a job may begin with ~', async (t) => {
   const draft = withFullPaths({ ...EMPTY_DRAFT, script: '~/a.R', workingDirectory: '~' }, '/h/ann')
   t.strictSame(
-    [draft.script, draft.workingDirectory, problemsOf(draft)],
+    [draft.script, draft.workingDirectory, findProblems(draft)],
     ['/h/ann/a.R', '/h/ann', {}],
   )
 })

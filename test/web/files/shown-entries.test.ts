@@ -1,7 +1,7 @@
 import t from 'tap'
 import type { FileEntry } from '../../../src/web/files/file-view.ts'
 import { kindOfFile } from '../../../src/jobs/requests/file-kinds.ts'
-import { crumbsOf, pathOf, shownEntries } from '../../../src/web/files/shown-entries.ts'
+import { toBreadcrumbs, pathOf, shownEntries } from '../../../src/web/files/shown-entries.ts'
 
 const entry = (name: string, kind: FileEntry['kind'] = 'file'): FileEntry => ({
   name,
@@ -55,8 +55,8 @@ t.test('splits and joins paths', async (t) => {
   t.equal(pathOf('/', 'home'), '/home')
   t.equal(pathOf('/home', 'a b'), '/home/a b')
   t.same(
-    crumbsOf('/home/a b').map(({ path }) => path),
+    toBreadcrumbs('/home/a b').map(({ path }) => path),
     ['/', '/home', '/home/a b'],
   )
-  t.same(crumbsOf('/'), [{ name: '/', path: '/' }])
+  t.same(toBreadcrumbs('/'), [{ name: '/', path: '/' }])
 })

@@ -2,7 +2,7 @@ import t from 'tap'
 import { decodeText, detectEncoding } from '../../../src/web/files/view/text/decode-text.ts'
 import type { Encoding } from '../../../src/web/files/view/text/encodings.ts'
 import { highlight } from '../../../src/web/files/view/text/highlight.ts'
-import { viewOf } from '../../../src/web/files/view/view-of.ts'
+import { chooseView } from '../../../src/web/files/view/view-of.ts'
 
 function whole(...parts: readonly (string | number)[]) {
   const bytes = parts.map((part) => Buffer.from(typeof part === 'string' ? part : [part]))
@@ -16,7 +16,7 @@ function encoded(text: string, encoding: Encoding) {
 }
 
 t.test('the extension decides how a file is shown', async (t) => {
-  t.strictSame(['a.PNG', 'b.csv', 'b.xlsx', 'c', 'a.constructor', 'x.html'].map(viewOf), [
+  t.strictSame(['a.PNG', 'b.csv', 'b.xlsx', 'c', 'a.constructor', 'x.html'].map(chooseView), [
     'picture',
     'table',
     'table',

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { shortcutOf } from '../../../src/web/keyboard/use-shortcuts.ts'
+import { toShortcut } from '../../../src/web/keyboard/use-shortcuts.ts'
 
 const press = {
   key: 'n',
@@ -13,20 +13,20 @@ const press = {
 const free = { typing: false, covered: false }
 
 t.test('a single key is a shortcut, in upper or lower case', async (t) => {
-  t.equal(shortcutOf(press, free), 'n')
-  t.equal(shortcutOf({ ...press, key: 'N' }, free), 'n')
-  t.equal(shortcutOf({ ...press, key: '?' }, free), '?')
+  t.equal(toShortcut(press, free), 'n')
+  t.equal(toShortcut({ ...press, key: 'N' }, free), 'n')
+  t.equal(toShortcut({ ...press, key: '?' }, free), '?')
 })
 
 t.test(
   'ignores keys while typing, in dialogs, with modifiers or held down, and special keys',
   async (t) => {
-    t.equal(shortcutOf(press, { ...free, typing: true }), null)
-    t.equal(shortcutOf(press, { ...free, covered: true }), null)
+    t.equal(toShortcut(press, { ...free, typing: true }), null)
+    t.equal(toShortcut(press, { ...free, covered: true }), null)
     for (const change of ['ctrlKey', 'altKey', 'metaKey', 'repeat', 'isComposing'] as const) {
-      t.equal(shortcutOf({ ...press, [change]: true }, free), null, change)
+      t.equal(toShortcut({ ...press, [change]: true }, free), null, change)
     }
-    t.equal(shortcutOf({ ...press, defaultPrevented: true }, free), null)
-    t.equal(shortcutOf({ ...press, key: 'Enter' }, free), null)
+    t.equal(toShortcut({ ...press, defaultPrevented: true }, free), null)
+    t.equal(toShortcut({ ...press, key: 'Enter' }, free), null)
   },
 )

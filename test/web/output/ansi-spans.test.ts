@@ -5,8 +5,8 @@ import { fc, runs } from '../../fixtures/properties.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 import t from 'tap'
 import { ANSI_NAMES, GROUNDS, paletteColour } from '../../../src/web/output/ansi-colours.ts'
-import { spansOf, type Span } from '../../../src/web/output/ansi-spans.ts'
-import { contrastOf, readableOn, type Rgb } from '../../../src/web/output/contrast.ts'
+import { parseSpans, type Span } from '../../../src/web/output/ansi-spans.ts'
+import { contrastRatio, readableOn, type Rgb } from '../../../src/web/output/contrast.ts'
 import { shownLine } from '../../../src/web/output/escape-sequences.ts'
 import { cssVariables } from '../../../src/web/theme.ts'
 
@@ -25,23 +25,23 @@ t.test('splits a line into spans with one style each', async (t) => {
   ]
   const look = ({ text, colour, styles }: Span) =>
     [text, ...(colour === null ? [] : [colour]), ...styles].join(' ')
-  for (const [what, line, pieces] of cases) t.strictSame(spansOf(line).map(look), pieces, what)
+  for (const [what, line, pieces] of cases) t.strictSame(parseSpans(line).map(look), pieces, what)
 })
 
 t.test('a line starts with the styles of the previous line', async (t) => {
   t.match(
-    spansOf('text', `${E}[31m${E}[1m`),
+    parseSpans('text', `${E}[31m${E}[1m`),
     strictly([{ text: 'text', colour: 'red', styles: ['bold'] }]),
   )
-  t.strictSame(spansOf('', `${E}[31m`), [])
+  t.strictSame(parseSpans('', `${E}[31m`), [])
 })
 
 t.test('converts other colours and backgrounds to CSS', async (t) => {
-  const [orange] = spansOf(`${E}[38;5;208mx`)
+  const [orange] = parseSpans(`${E}[38;5;208mx`)
   t.match(orange, { colour: null, ground: null, ink: { dark: 'rgb(255 135 0)' } })
-  const [ground] = spansOf(`${E}[48;2;10;20;30mx`)
+  const [ground] = parseSpans(`${E}[48;2;10;20;30mx`)
   t.match(ground, { ground: 'rgb(10 20 30)', ink: { light: 'rgb(255 255 255)' } })
-  const [turned] = spansOf(`${E}[7mx`)
+  const [turned] = parseSpans(`${E}[7mx`)
   t.match(turned, { ground: 'rgb(210 210 210)', ink: { dark: 'rgb(0 0 0)' } })
 })
 
@@ -51,7 +51,7 @@ t.test('every palette colour is readable on the page and on other colours', asyn
   for (const colour of all) {
     for (const ground of [...Object.values(GROUNDS), ...others]) {
       assert.ok(
-        contrastOf(readableOn(ground, colour), ground) >= 4.5,
+        contrastRatio(readableOn(ground, colour), ground) >= 4.5,
         `${colour.join()} on ${ground.join()}`,
       )
     }
@@ -71,8 +71,8 @@ t.test('the sixteen colours of the style sheet are readable in both colour schem
     const found = [...css.matchAll(new RegExp(`--ansi-${name}: (#\\w{6});`, 'g'))]
     const [light, dark] = found.map(([, hex]) => rgb(hex))
     assert.ok(light !== undefined && dark !== undefined, `${name} has a colour for each scheme`)
-    t.ok(contrastOf(light, GROUNDS.light) >= 4.5, `${name} on light`)
-    t.ok(contrastOf(dark, GROUNDS.dark) >= 4.5, `${name} on dark`)
+    t.ok(contrastRatio(light, GROUNDS.light) >= 4.5, `${name} on light`)
+    t.ok(contrastRatio(dark, GROUNDS.dark) >= 4.5, `${name} on dark`)
     t.ok(css.includes(`.${name} {\n  color: var(--ansi-${name});`), `${name} has a class`)
   }
 })
@@ -95,7 +95,7 @@ t.test('for any output, the spans contain its plain text', async () => {
     fc.property(fc.array(unit, { maxLength: 20 }), (units) => {
       const line = units.join('')
       assert.equal(
-        spansOf(line)
+        parseSpans(line)
           .map(({ text }) => text)
           .join(''),
         shownLine(line).replaceAll(STYLE, ''),

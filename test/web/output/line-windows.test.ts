@@ -1,7 +1,7 @@
 import t from 'tap'
 import {
   CHUNK_LINES,
-  chunkOf,
+  toChunk,
   chunksOf,
   chunksToForget,
   isStale,
@@ -29,14 +29,14 @@ t.test('reads the visible chunks, those in the middle first', async (t) => {
 })
 
 t.test('reads a chunk again only if it may have changed', async (t) => {
-  const full = chunkOf(answerOf(0, CHUNK_LINES, 250), '')
-  const part = chunkOf(answerOf(CHUNK_LINES, CHUNK_LINES, 250), '')
+  const full = toChunk(answerOf(0, CHUNK_LINES, 250), '')
+  const part = toChunk(answerOf(CHUNK_LINES, CHUNK_LINES, 250), '')
   const sized = (lines: number) => ({ lines, bytes: lines * 10, complete: false })
   t.notOk(isStale(0, full, sized(9000)), 'a full chunk with more chunks after it')
   t.notOk(isStale(1, part, sized(250)), 'no new output')
   t.ok(isStale(1, part, sized(251)), 'a new line')
   t.ok(isStale(1, part, { ...sized(250), bytes: 2501 }), 'the last line has grown')
-  const last = chunkOf(answerOf(0, CHUNK_LINES, CHUNK_LINES), '')
+  const last = toChunk(answerOf(0, CHUNK_LINES, CHUNK_LINES), '')
   t.ok(
     isStale(0, last, { ...sized(CHUNK_LINES), bytes: 2001 }),
     'the last line of a full chunk at the end has grown',

@@ -1,5 +1,10 @@
 import t from 'tap'
-import { choiceOf, cronOf, PRESETS, USUAL_CHOICE } from '../../../src/web/schedules/cron-choice.ts'
+import {
+  parseCronChoice,
+  toCron,
+  PRESETS,
+  USUAL_CHOICE,
+} from '../../../src/web/schedules/cron-choice.ts'
 import { cronWords, readCron } from '../../../src/web/schedules/cron-reading.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 
@@ -7,7 +12,7 @@ const NOW = Date.parse('2026-03-27T12:00:00Z')
 
 t.test('converts a preset to a cron expression and back', async (t) => {
   const choice = { ...USUAL_CHOICE, time: '07:05', weekday: 0, day: 31, cron: '*/5 9-17 * * *' }
-  const crons = PRESETS.map((preset) => cronOf({ ...choice, preset }))
+  const crons = PRESETS.map((preset) => toCron({ ...choice, preset }))
   t.same(crons, [
     '5 * * * *',
     '5 7 * * *',
@@ -17,13 +22,13 @@ t.test('converts a preset to a cron expression and back', async (t) => {
     '*/5 9-17 * * *',
   ])
   for (const [n, cron] of crons.entries()) {
-    t.match(choiceOf(cron), { preset: PRESETS[n] }, cron)
-    t.equal(cronOf(choiceOf(cron)), cron)
+    t.match(parseCronChoice(cron), { preset: PRESETS[n] }, cron)
+    t.equal(toCron(parseCronChoice(cron)), cron)
   }
   for (const odd of ['5 7 * * MON', '61 * * * *', '* * * * *', '0 0 5 7 * *', 'x']) {
-    t.match(choiceOf(odd), { preset: 'custom', cron: odd })
+    t.match(parseCronChoice(odd), { preset: 'custom', cron: odd })
   }
-  t.equal(cronOf({ ...choice, preset: 'daily', time: '' }), '', 'no expression without a time')
+  t.equal(toCron({ ...choice, preset: 'daily', time: '' }), '', 'no expression without a time')
 })
 
 t.test(

@@ -10,7 +10,7 @@ import { KEY_TYPE, PUBLIC_KEY, publicKeyOf } from '../../../ides/ssh/keys.ts'
 import { RESUME_MS } from '../../../ides/ssh/protocol.ts'
 import { ResumableStream } from '../../../ides/ssh/resumable-stream.ts'
 import { type Access, saveFile } from '../../client/login.ts'
-import { transportOf } from '../../client/transport.ts'
+import { createTransport } from '../../client/transport.ts'
 import { CommandFailure } from '../../failure.ts'
 import { FILES, HOST_KEY_ALIAS } from '../client-files.ts'
 import { runningSession } from './running-session.ts'
@@ -41,7 +41,7 @@ export async function runProxy(context: ProxyContext): Promise<void> {
   // Reading begins before the wait for the session, so that the end of ssh is noticed meanwhile.
   const stream = new ResumableStream({ input, output }).on('warning', warn)
   input.once('end', () => stream.end())
-  const server = new Server(access, await transportOf(access))
+  const server = new Server(access, await createTransport(access))
   const session = await runningSession(server, sessionNameIn(host, access.address), print)
   // ssh has already chosen the name from its configuration, and will only say "Permission denied".
   if (access.user !== undefined && access.user !== session.user) {

@@ -40,7 +40,7 @@ export class Server {
       if (Number(response.statusCode) >= 300) throw await this.#failureIn(response)
       return JSON.parse(await text(response))
     } catch (error) {
-      throw this.#failureOf(error)
+      throw this.#toFailure(error)
     }
   }
 
@@ -70,7 +70,7 @@ export class Server {
       return { socket, hostKey }
     } catch (error) {
       socket.terminate()
-      throw this.#failureOf(error)
+      throw this.#toFailure(error)
     } finally {
       clearTimeout(limit)
     }
@@ -89,7 +89,7 @@ export class Server {
     return new CommandFailure(code, message + advice)
   }
 
-  #failureOf(error: unknown): CommandFailure {
+  #toFailure(error: unknown): CommandFailure {
     if (error instanceof CommandFailure) return error
     const said = `Atelier does not answer at ${this.#address} (${(error as Error).message}).`
     // A hotel's network shows its own certificate until the user has signed in there.

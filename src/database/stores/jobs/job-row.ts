@@ -1,7 +1,7 @@
 import type { JobChanges, NewJob } from '../../../jobs/job-store.ts'
 import type { WorkbenchJob } from '../../../jobs/workbench-job.ts'
 import { storable } from '../../storable-text.ts'
-import { assignmentsOf, type Columns } from '../columns.ts'
+import { toAssignments, type Columns } from '../columns.ts'
 
 /** A row of the table `atelier.jobs` as `pg` reads it. Eight-byte integers are strings. */
 export type JobRow = Columns<
@@ -94,12 +94,12 @@ const COLUMNS = {
   outputRemovedAt: 'output_removed_at',
 } as const satisfies Record<keyof JobChanges, keyof JobRow>
 
-/** Like `assignmentsOf`, for the changes of a job. */
+/** Like `toAssignments`, for the changes of a job. */
 export function jobAssignments(changes: JobChanges, first: number) {
   // pg would send a list as an array of Postgres.
   const tasks = changes.tasks && JSON.stringify(changes.tasks)
   const warnings = changes.warnings && JSON.stringify(changes.warnings)
-  return assignmentsOf(COLUMNS, { ...changes, tasks, warnings }, first)
+  return toAssignments(COLUMNS, { ...changes, tasks, warnings }, first)
 }
 
 /** Returns the values of a new row by column, with their SQL types. */

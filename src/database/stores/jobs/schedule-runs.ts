@@ -1,4 +1,4 @@
-import { failureOf, type JobEnd } from '../../../jobs/mail/job-report.ts'
+import { describeFailure, type JobEnd } from '../../../jobs/mail/job-report.ts'
 import { LAST_RUNS, type ScheduleRun } from '../../../jobs/schedules/last-runs.ts'
 import { isFinalJob } from '../../../jobs/workbench-job.ts'
 
@@ -25,7 +25,7 @@ export function lastRunsOf({
   const ofJobs = jobs.map(({ id: job, at, ...end }): ScheduleRun => {
     if (!isFinalJob(end.state) && end.state !== 'Lost')
       return { at, job, outcome: 'running', problem: null }
-    const problem = failureOf(end)
+    const problem = describeFailure(end)
     return { at, job, outcome: problem === null ? 'succeeded' : 'failed', problem }
   })
   return [

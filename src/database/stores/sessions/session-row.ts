@@ -1,6 +1,6 @@
 import type { SessionChanges } from '../../../sessions/session-store.ts'
 import type { ReasonCode, Session, StopCode } from '../../../sessions/session.ts'
-import { assignmentsOf, type Columns } from '../columns.ts'
+import { toAssignments, type Columns } from '../columns.ts'
 import { type Coded, coded, reasonCodeOf, stopCodeOf } from './reason-codes.ts'
 
 export type SessionRow = Columns<
@@ -83,12 +83,12 @@ const COLUMNS = {
   serverFailures: 'server_failures',
 } as const satisfies Record<keyof SessionChanges, keyof SessionRow>
 
-/** Like `assignmentsOf`, for the changes of a session. */
+/** Like `toAssignments`, for the changes of a session. */
 export function assignments(changes: SessionChanges, first: number) {
   const { reason, reasonCode, stopReason, stopCode } = changes
   const codes = {
     reasonCode: reason === undefined ? undefined : coded(reason, reasonCode),
     stopCode: stopReason === undefined ? undefined : coded(stopReason, stopCode),
   }
-  return assignmentsOf(COLUMNS, { ...changes, ...codes }, first)
+  return toAssignments(COLUMNS, { ...changes, ...codes }, first)
 }

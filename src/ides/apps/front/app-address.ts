@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { type AddressInfo, connect, createServer, type NetConnectOpts, type Socket } from 'node:net'
 import { readTcpTables } from '../../../launcher/plugins/kit/processes.ts'
-import { portsOf, readListeners } from '../../../launcher/plugins/kit/served-ports.ts'
+import { findServedPorts, readListeners } from '../../../launcher/plugins/kit/served-ports.ts'
 import type { JobPort } from '../../../launcher/service/job.ts'
 import { connectToSocket } from '../../../system/full-backlog.ts'
 
@@ -51,7 +51,7 @@ export class AppAddress {
   #findListener(): JobPort | undefined {
     const { port, uid } = this.#endpoints
     const listeners = readListeners(readTcpTables).filter((each) => each.port === port)
-    return portsOf(
+    return findServedPorts(
       listeners,
       uid,
       new Map(listeners.map(({ inode }) => [inode, { process: '' }])),

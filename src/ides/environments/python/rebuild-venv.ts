@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path'
 import { getuid } from 'node:process'
 import { execa } from 'execa'
 import { readVenv, type Venv } from './venv.ts'
-import { packageName, readPackages, requirementOf } from './venv-packages.ts'
+import { packageName, readPackages, toRequirement } from './venv-packages.ts'
 
 export interface Rebuild {
   /** The absolute path of the environment. */
@@ -121,7 +121,7 @@ async function build(
   const install = ['-m', 'pip', 'install', '--no-user', '--no-input', '--disable-pip-version-check']
   await run(
     join(draft, 'bin', 'python'),
-    [...install, ...packages.map((each) => requirementOf(each, newest))],
+    [...install, ...packages.map((each) => toRequirement(each, newest))],
     `pip cannot install its packages for Python ${python.version}. ${newest ? '' : 'To allow other versions, add --newest. '}To leave out a package, add --without NAME.`,
   )
 }

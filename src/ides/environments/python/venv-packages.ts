@@ -54,7 +54,7 @@ async function readOrigin(record: string): Promise<VenvPackage['origin']> {
 }
 
 /** Returns the argument with which pip installs a package again, in the same version unless `newest` is set. */
-export function requirementOf({ name, version, origin }: VenvPackage, newest: boolean): string {
+export function toRequirement({ name, version, origin }: VenvPackage, newest: boolean): string {
   if (origin === undefined) {
     return newest || version === undefined || TOOLS.includes(name) ? name : `${name}==${version}`
   }

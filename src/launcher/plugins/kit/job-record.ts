@@ -189,7 +189,7 @@ const NOT_STARTED = [126, 128 + constants.signals.SIGALRM]
 const RESTARTED = 'The server restarted while the job was running.'
 
 /** Determines the result of a job after its leader has exited. */
-export function endingOf(facts: {
+export function decideEnding(facts: {
   /** The exit code that the leader recorded, if it could. */
   readonly exitCode: number | undefined
   readonly killRequested: boolean

@@ -55,7 +55,7 @@ export function readListeners(readTables: () => string): Listener[] {
  * Returns the loopback ports on which a job listens, in order. `holders` contains the names of the job's process for
  * each inode. An address where another user's process might answer is left out.
  */
-export function portsOf(
+export function findServedPorts(
   listeners: readonly Listener[],
   uid: number,
   holders: ReadonlyMap<string, Pick<JobPort, 'process' | 'title'>>,
@@ -139,7 +139,11 @@ export function servedPorts(job: PortOwner): JobPort[] {
   const processes = job.processes().filter((process) => process.uid === uid)
   const pids = processes.sort((a, b) => a.startTime - b.startTime).map(({ pid }) => pid)
   const holders = [...findHolders(pids, wanted, readDescriptors)]
-  return portsOf(listeners, uid, new Map(holders.map(([inode, pid]) => [inode, namesOf(pid)])))
+  return findServedPorts(
+    listeners,
+    uid,
+    new Map(holders.map(([inode, pid]) => [inode, namesOf(pid)])),
+  )
 }
 
 function namesOf(pid: number): Pick<JobPort, 'process' | 'title'> {

@@ -4,7 +4,7 @@ import { ApiRefusal, type KubernetesApi } from './api.ts'
 import type { JobState } from './job-state.ts'
 import type { JobTable } from './job-table.ts'
 import { MARKS } from './labels.ts'
-import { type ApiJob, apiJob, type ApiPod, apiPod, pageOf } from './objects.ts'
+import { type ApiJob, apiJob, type ApiPod, apiPod, pageSchema } from './objects.ts'
 
 const RETRY_AFTER = 5_000
 
@@ -36,7 +36,7 @@ export class JobObjects {
   async readPods(id: string): Promise<void> {
     const { api, table } = this.#deps
     const query = { labelSelector: `${MARKS.id}=${id}` }
-    const { items } = await api.get(api.path('api/v1', 'pods'), pageOf(apiPod), { query })
+    const { items } = await api.get(api.path('api/v1', 'pods'), pageSchema(apiPod), { query })
     if (items.some((pod) => this.#mayHideResult(pod))) await this.readJob(id)
     for (const pod of items) table.seePod(pod)
   }

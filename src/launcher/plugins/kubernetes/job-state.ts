@@ -70,7 +70,7 @@ export function failedInitContainer({ status }: ApiPod): ContainerStatus | undef
 }
 
 /** Converts what is known about a job. Without an answer from Kubernetes, nothing is new, and so the state stays the same. */
-export function stateOf(seen: Seen): JobState {
+export function toJobState(seen: Seen): JobState {
   const { job, pods } = seen
   const result = resultOf(job)
   if (result !== undefined) return result

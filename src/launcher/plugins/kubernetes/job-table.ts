@@ -7,7 +7,7 @@ import {
   POD_MISSING,
   remainingPods,
   startedPod,
-  stateOf,
+  toJobState,
   type SeenPod,
 } from './job-state.ts'
 import { isHelper, MARKS } from './labels.ts'
@@ -181,7 +181,7 @@ export class JobTable {
     const seen = { job, pods: [...pods.values()], event: this.#events.get(id) }
     const wasFinal = before !== undefined && isFinalStatus(before.state.status)
     const isGiven = given !== undefined && isFinalStatus(given.status)
-    const computed = () => stateOf({ ...seen, memoryMib: submitted.memoryMib })
+    const computed = () => toJobState({ ...seen, memoryMib: submitted.memoryMib })
     const state = wasFinal ? before.state : isGiven ? given : computed()
     const wasPending = before === undefined || before.state.status === 'Pending'
     const hasStarted = startedPod(seen.pods) !== undefined || state.exitCode !== null

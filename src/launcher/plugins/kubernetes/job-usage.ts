@@ -3,7 +3,7 @@ import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import { ApiRefusal, type KubernetesApi } from './api.ts'
 import type { KubernetesJobs } from './jobs.ts'
 import { MARKS, selectorOf } from './labels.ts'
-import { pageOf, podMetrics, quantity } from './objects.ts'
+import { pageSchema, podMetrics, quantity } from './objects.ts'
 import { asPluginError } from './submission.ts'
 import type { ReportUsage, UsageMeter } from '../kit/usage-streams.ts'
 
@@ -63,7 +63,7 @@ export class JobUsage implements UsageMeter {
     const { api, cluster } = this.#deps
     const query = { labelSelector: selectorOf(cluster) }
     const path = api.path('apis/metrics.k8s.io/v1beta1', 'pods')
-    const { items } = await api.get(path, pageOf(podMetrics), { query })
+    const { items } = await api.get(path, pageSchema(podMetrics), { query })
     return new Map(
       items.map(({ metadata, containers }) => {
         const sum = (what: string) =>

@@ -15,7 +15,7 @@ import { JobObjects } from './job-objects.ts'
 import { startedPod } from './job-state.ts'
 import { JobTable, type KnownJob, type KubernetesRecord } from './job-table.ts'
 import { isHelper, MARKS, selectorOf } from './labels.ts'
-import { apiEvent, apiJob, apiPod, apiService, pageOf } from './objects.ts'
+import { apiEvent, apiJob, apiPod, apiService, pageSchema } from './objects.ts'
 import {
   asPluginError,
   isConflict,
@@ -257,7 +257,7 @@ export class KubernetesJobs {
     const { api } = this.#deps
     const query = { fieldSelector: `reason=${reason}` }
     const path = api.path('api/v1', 'events')
-    const page = await api.get(path, pageOf(apiEvent), { query }).catch(() => undefined)
+    const page = await api.get(path, pageSchema(apiEvent), { query }).catch(() => undefined)
     for (const event of page?.items ?? []) this.#table.seeEvent(event)
   }
 

@@ -100,7 +100,7 @@ export const podMetrics = z.object({
   containers: list(z.object({ name: text, usage: texts })),
 })
 
-export const pageOf = <S extends z.ZodType>(item: S) =>
+export const pageSchema = <S extends z.ZodType>(item: S) =>
   z.object({
     metadata: z.object({ resourceVersion: text, continue: text }).prefault({}),
     items: list(item),

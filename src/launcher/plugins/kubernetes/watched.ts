@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { z } from 'zod'
 import type { Log } from '../../../log.ts'
 import { ApiRefusal, type KubernetesApi, NoResponse } from './api.ts'
-import { apiStatus, pageOf, watchLine } from './objects.ts'
+import { apiStatus, pageSchema, watchLine } from './objects.ts'
 
 /** The shortest time between two watches, in ms, even if Kubernetes ends them at once. */
 const PAUSE = 1_000
@@ -84,7 +84,7 @@ export class Watched<S extends ObjectSchema> {
     let from: string | undefined
     for (;;) {
       const query = { labelSelector, limit: onlyNew ? 1 : PAGE, continue: from }
-      const page = await api.get(path, pageOf(schema), { query, signal })
+      const page = await api.get(path, pageSchema(schema), { query, signal })
       if (onlyNew) return page.metadata.resourceVersion
       for (const object of page.items) found.set(object.metadata.name, object)
       from = page.metadata.continue || undefined

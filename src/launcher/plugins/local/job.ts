@@ -16,7 +16,7 @@ import {
   withoutGpus,
 } from '../../service/job.ts'
 import type { Command } from './job-command.ts'
-import { type Ending, endingOf, type JobRecord, wrongState } from '../kit/job-record.ts'
+import { type Ending, decideEnding, type JobRecord, wrongState } from '../kit/job-record.ts'
 import type { JobConfinement } from './tracking-cgroups.ts'
 import type { Beginning, JobDirectory } from './job-directory.ts'
 import type { ProcessTable } from '../kit/process-table.ts'
@@ -265,7 +265,7 @@ export class LocalJob {
     // A job with our own account can signal its leader itself, as with `kill 0`.
     const isFromOutside = rebooted || this.#record.uid !== this.#deps.ownUid
     const isTerminated = isFromOutside && this.#deps.directory.wasTerminated()
-    const ending = endingOf({
+    const ending = decideEnding({
       exitCode,
       killRequested,
       rebooted,

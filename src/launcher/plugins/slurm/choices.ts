@@ -32,7 +32,7 @@ export interface Choices {
 }
 
 /** Reads what a job asks for. Throws a PluginError with a message for the user if Slurm cannot do that. */
-export function choicesOf(job: SubmittedJob): Choices {
+export function parseChoices(job: SubmittedJob): Choices {
   refuseUnsupported(job)
   const settings = new Map(job.config.map(({ name, value }) => [name, value]))
   const seconds = settings.get('timeLimitSeconds')
@@ -56,7 +56,7 @@ export function choicesOf(job: SubmittedJob): Choices {
 }
 
 /** Returns the tasks and rounds that the options of a batch script ask for. Throws a PluginError for an invalid array. */
-export function runsOf({ sbatch = [] }: Pick<Choices, 'sbatch'>): Runs | undefined {
+export function parseRuns({ sbatch = [] }: Pick<Choices, 'sbatch'>): Runs | undefined {
   const array = sbatch.findLast((option) => option.startsWith('--array='))?.slice('--array='.length)
   const mayRequeue = sbatch.findLast((option) => /^--(no-)?requeue$/.test(option)) === '--requeue'
   if (array === undefined) return mayRequeue ? { tasks: [], mayRequeue } : undefined

@@ -5,7 +5,7 @@ import type { PluginResponse } from '../kit/answers.ts'
 import type { JobAccounts } from '../kit/job-accounts.ts'
 import { type Choices, GPU_COUNT, SETTINGS } from './choices.ts'
 import type { SlurmCommands } from './commands.ts'
-import { imagesOf } from './images.ts'
+import { listImages } from './images.ts'
 import {
   ASSOCIATIONS_FORMAT,
   parseAssociations,
@@ -53,7 +53,7 @@ export class ClusterFeatures {
     const { accounts, site } = this.#deps
     const account = user === '*' ? undefined : await accounts.find(user)
     const offers = await this.#offers(account)
-    const images = imagesOf(site)
+    const images = listImages(site)
     const names = offers.queues.map(({ name }) => name)
     const most = (amounts: readonly (number | null)[]) => Math.max(0, ...amounts.map(Number))
     const limits = {

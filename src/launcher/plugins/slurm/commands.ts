@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { execa } from 'execa'
 import type { Account } from '../../../system/accounts/accounts.ts'
 import { Semaphore } from '../../service/semaphore.ts'
-import { obstacleOf } from './wait-reasons.ts'
+import { findObstacle } from './wait-reasons.ts'
 
 /**
  * The outcome of a command. `refused` means that Slurm answered with an error, and `unreached` that the request never
@@ -37,7 +37,7 @@ const NO_ANSWER = new RegExp(
 )
 
 /** Determines the outcome of a command from its exit code and its messages. */
-export function outcomeOf({ exitCode, timedOut, code, stdout, stderr }: Ended): Outcome {
+export function toOutcome({ exitCode, timedOut, code, stdout, stderr }: Ended): Outcome {
   if (exitCode === 0) return { kind: 'done', stdout, stderr }
   if (timedOut) return { kind: 'unknown', message: 'The command took too long.' }
   if (code === 'ENOENT') {
@@ -53,7 +53,7 @@ export function outcomeOf({ exitCode, timedOut, code, stdout, stderr }: Ended): 
 const MAX_MESSAGE_LENGTH = 1000
 
 /** Returns what a successful sbatch printed about its job. Its errors are about slurm.conf, which users cannot change. */
-export function noticeOf(stderr: string): string {
+export function parseNotice(stderr: string): string {
   return errorsOf(stderr.replaceAll(/^sbatch: error: .*$/gm, ''))
 }
 
@@ -65,7 +65,7 @@ function errorsOf(stderr: string): string {
     .filter((line) => line !== '' && !line.startsWith('Try "sbatch --help"'))
   // Slurm adds this line to the message of a site's own rule.
   const said = lines.length > 1 ? lines.filter((line) => line !== 'Unspecified error') : lines
-  const explained = [...new Set(said)].map((line) => obstacleOf(line) ?? line)
+  const explained = [...new Set(said)].map((line) => findObstacle(line) ?? line)
   const sentences = explained.map((line, at) =>
     at === explained.length - 1 || /[.!?:,]$/.test(line) ? line : `${line}.`,
   )
@@ -134,7 +134,7 @@ export class SlurmCommands {
     { account, input = '', seconds = 8, environment = {} }: RunOptions,
   ): Promise<Outcome> {
     const { env, ...identity } = this.identity(account)
-    return outcomeOf(
+    return toOutcome(
       await execa(program, args, {
         ...identity,
         env: { ...env, ...environment },

@@ -8,7 +8,7 @@ const MARK = /\batelier:[0-9a-z-]{1,40}:[0-9a-z]{1,20}/
  * Returns the comment of a job. Atelier reads only its mark. The tags show in squeue what the job is for.
  * Throws a PluginError if the tags are too long.
  */
-export function commentOf(mark: string, tags: readonly string[]): string {
+export function formatComment(mark: string, tags: readonly string[]): string {
   const comment = [mark, ...tags.map(encodeURIComponent)].join(' ')
   if (comment.length <= MAX_BYTES) return comment
   const message = `The tags of the job are too long for Slurm: they have ${comment.length} bytes, and the maximum is ${MAX_BYTES}.`

@@ -14,7 +14,7 @@ interface ImagePlace {
 }
 
 /** Returns the names of the images that jobs may use: image files, and directories with an unpacked image. */
-export function imagesOf({ imageDirectory }: ImagePlace): string[] {
+export function listImages({ imageDirectory }: ImagePlace): string[] {
   if (imageDirectory === undefined) return []
   try {
     const names = readdirSync(imageDirectory).filter((name) => !name.startsWith('.'))
@@ -33,7 +33,7 @@ export function imagePath(image: string, { imageDirectory }: ImagePlace): string
       'This cluster has no container images. An administrator can set image-directory.',
     )
   }
-  const images = imagesOf({ imageDirectory })
+  const images = listImages({ imageDirectory })
   if (images.includes(image)) return join(imageDirectory, image)
   const some = images.length === 0 ? 'There are none at the moment' : `Choose ${images.join(', ')}`
   throw invalidRequest(`There is no container image ${image}. ${some}.`)

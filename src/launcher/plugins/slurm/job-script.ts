@@ -2,7 +2,7 @@ import { programText, withValues } from '../../../system/program-text.ts'
 import { AGENT_TAG } from '../../service/job.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import type { ScriptOptions } from '../kit/batch-system.ts'
-import { type Choices, runsOf } from './choices.ts'
+import { type Choices, parseRuns } from './choices.ts'
 import { programOf, type Site } from './site.ts'
 
 const END_CAUSE = programText(new URL('scripts/end-cause.sh', import.meta.url))
@@ -16,7 +16,7 @@ export function slurmScriptOptions(
   { home, site, choices }: { home: string; site: Site; choices: Pick<Choices, 'gpus' | 'sbatch'> },
 ): ScriptOptions {
   const isSession = job.tags.includes(AGENT_TAG)
-  const runs = runsOf(choices)
+  const runs = parseRuns(choices)
   return {
     runVariables: runs && {
       id: runs.tasks.length > 0 ? 'SLURM_ARRAY_JOB_ID' : 'SLURM_JOB_ID',

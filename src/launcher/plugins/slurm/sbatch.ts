@@ -1,8 +1,8 @@
 import { invalidRequest } from '../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import type { NewJob } from '../kit/batch-system.ts'
-import { type Choices, runsOf } from './choices.ts'
-import { commentOf } from './comment.ts'
+import { type Choices, parseRuns } from './choices.ts'
+import { formatComment } from './comment.ts'
 import type { Site } from './site.ts'
 
 /** Returns the arguments of sbatch for a job. Throws a PluginError for invalid paths or tags. */
@@ -12,7 +12,7 @@ export function sbatchArguments(
   { defaultQueue, isMemoryPerCpu }: Pick<Site, 'defaultQueue' | 'isMemoryPerCpu'>,
 ): string[] {
   const { timeLimitSeconds: seconds } = choices
-  const runs = runsOf(choices)
+  const runs = parseRuns(choices)
   const ofTask = runs?.tasks.length ? '-%a' : ''
   const standard = defaultQueue === undefined ? [] : [defaultQueue]
   const queues = choices.queues.length > 0 ? choices.queues : standard
@@ -37,7 +37,7 @@ export function sbatchArguments(
     '--propagate=NONE',
     `--chdir=${request.workingDirectory || account.home}`,
     `--job-name=${request.name.replaceAll(/\p{Cc}/gu, ' ') || 'atelier'}`,
-    `--comment=${commentOf(mark, request.tags)}`,
+    `--comment=${formatComment(mark, request.tags)}`,
     `--output=${plainPath(stdout)}${ofTask}`,
     `--error=${plainPath(stderr)}${ofTask}`,
     ...asArguments(optional),

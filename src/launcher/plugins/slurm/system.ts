@@ -13,9 +13,9 @@ import {
   type Runs,
   Unreachable,
 } from '../kit/batch-system.ts'
-import { choicesOf, runsOf } from './choices.ts'
+import { parseChoices, parseRuns } from './choices.ts'
 import type { ClusterFeatures } from './cluster-features.ts'
-import { noticeOf, type Outcome, type SlurmCommands } from './commands.ts'
+import { parseNotice, type Outcome, type SlurmCommands } from './commands.ts'
 import { slurmEndCause, slurmScriptOptions } from './job-script.ts'
 import { jobState } from './job-state.ts'
 import {
@@ -71,7 +71,7 @@ export class Slurm implements BatchSystem<SubmittedJob> {
   async submit(job: NewJob<SubmittedJob>): Promise<{ id: string; notice: string }> {
     const { commands, features, site } = this.#deps
     const { request, account } = job
-    const wanted = choicesOf(request)
+    const wanted = parseChoices(request)
     const place = { home: account.home, site, choices: wanted }
     const input = job.script({
       ...slurmScriptOptions(request, place),
@@ -82,11 +82,11 @@ export class Slurm implements BatchSystem<SubmittedJob> {
     if (sent.kind === 'refused') throw new Refusal(`Slurm refused the job: ${sent.message}`)
     // With several clusters, the name of the cluster follows the id.
     const id = /^\d+(?=;|$)/m.exec(outputOf(sent))?.[0] ?? ''
-    return { id, notice: sent.kind === 'done' ? noticeOf(sent.stderr) : '' }
+    return { id, notice: sent.kind === 'done' ? parseNotice(sent.stderr) : '' }
   }
 
   runs(request: SubmittedJob): Runs | undefined {
-    return runsOf(choicesOf(request))
+    return parseRuns(parseChoices(request))
   }
 
   /** Slurm also lists jobs that have ended in the last minutes. */

@@ -1,6 +1,6 @@
 import type { SlurmCommands } from './commands.ts'
 import type { QueuedJob } from './listing.ts'
-import { obstacleOf } from './wait-reasons.ts'
+import { findObstacle } from './wait-reasons.ts'
 
 // With its default settings, Slurm accepts jobs that it can never start, and says so only in their reason. `sbatch --test-only`
 // is no substitute: it passes such jobs, and refuses jobs whose nodes are only drained.
@@ -35,5 +35,5 @@ export async function applyVerdicts<Job extends JudgedJob>(
 function isHopeless({ reason, queue, hasStarted, submittedAt }: JudgedJob, at: number): boolean {
   // With several partitions, the reason may apply to only one of them.
   if (hasStarted || queue.includes(',')) return false
-  return at - submittedAt < VERDICT_WITHIN && obstacleOf(reason) !== undefined
+  return at - submittedAt < VERDICT_WITHIN && findObstacle(reason) !== undefined
 }

@@ -55,7 +55,7 @@ const LIMIT = /^(QOS|Assoc|Max\w+PerAccount|AccountingPolicy)\w*$/
 /** Explains why a job waits. Unknown reasons appear in Slurm's own words. */
 export function waitSentence(reason: string): string {
   if (reason === '') return ''
-  const obstacle = obstacleOf(reason)
+  const obstacle = findObstacle(reason)
   if (obstacle !== undefined) return `The job never starts, because ${obstacle}.`
   const [, sentence] = REASONS.find(([pattern]) => pattern.test(reason)) ?? []
   if (sentence !== undefined) return sentence
@@ -66,13 +66,13 @@ export function waitSentence(reason: string): string {
 
 /** Explains why a job has failed before it started. */
 export function notStartedSentence(reason: string): string {
-  const obstacle = obstacleOf(reason)
+  const obstacle = findObstacle(reason)
   if (obstacle === undefined) return `Slurm could not start the job (${reason}).`
   return `Slurm cannot start the job, because ${obstacle}.`
 }
 
 /** Returns why a job with this reason of Slurm can never start, as a clause; undefined if it may start later. */
-export function obstacleOf(reason: string): string | undefined {
+export function findObstacle(reason: string): string | undefined {
   const [, obstacle] = OBSTACLES.find(([pattern]) => pattern.test(reason)) ?? []
   // Slurm adds what the partition allows in brackets.
   if (obstacle !== undefined) return obstacle + (/ \(.*\)$/.exec(reason)?.[0] ?? '')

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os'
 import { z } from 'zod'
 import { errorMessage } from '../../../errors.ts'
-import { addressesOf, interfaceAddresses, ownUrl } from '../../../nodes/own-addresses.ts'
+import { resolveHost, interfaceAddresses, ownUrl } from '../../../nodes/own-addresses.ts'
 import { type Check, failed, ok } from '../check.ts'
 
 const addressesBody = z.array(z.string())
@@ -31,7 +31,7 @@ export const address: Check = {
         hostname: host,
         interfaces: interfaceAddresses(),
         resolved: [
-          await addressesOf(host),
+          await resolveHost(host),
           ...reported.flatMap(({ answer }) => (answer ? [answer] : [])),
         ],
         toDatabase: await (await database()).clientAddress(),

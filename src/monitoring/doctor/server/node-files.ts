@@ -17,7 +17,7 @@ interface NodeFiles {
 }
 
 /** Finds the node's files for this configuration, which comes from `configFile`. */
-export function nodeFilesOf(config: Config, configFile: string | undefined): NodeFiles {
+export function findNodeFiles(config: Config, configFile: string | undefined): NodeFiles {
   const { clusterKey, launcherKey } = dataPaths(config)
   const { gossip, peer, server } = config
   const { inline, named } = secretsIn(configFile)

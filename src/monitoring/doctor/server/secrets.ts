@@ -4,7 +4,7 @@ import { nodeAccount } from '../../../system/accounts/node-account.ts'
 import { closeToOthers, letNodeRead } from '../../../system/files/secret-access.ts'
 import { type Check, failed, type Finding, ok, warning } from '../check.ts'
 import type { DoctorContext } from '../doctor-context.ts'
-import { nodeFilesOf } from './node-files.ts'
+import { findNodeFiles } from './node-files.ts'
 import { dirname } from 'node:path'
 import type { Account } from '../../../system/accounts/accounts.ts'
 import { runScript } from '../users/run-script.ts'
@@ -46,7 +46,7 @@ export const secrets: Check = {
   area: 'server',
   looksAt: 'access to the files with keys and passwords',
   async run(context) {
-    const files = nodeFilesOf(context.config, context.configFile)
+    const files = findNodeFiles(context.config, context.configFile)
     const open = files.secrets.filter(({ file }) => (statSync(file).mode & 0o007) !== 0)
     const [first] = open
     if (first !== undefined) {

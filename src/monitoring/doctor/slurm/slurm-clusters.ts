@@ -4,7 +4,7 @@ import { SlurmCommands } from '../../../launcher/plugins/slurm/commands.ts'
 import { readSlurmConfig } from '../../../launcher/plugins/slurm/plugin-config.ts'
 import type { Finding } from '../check.ts'
 import { CheckSkipped } from '../check-skipped.ts'
-import { findingOf } from '../examine.ts'
+import { toFinding } from '../examine.ts'
 
 /** A check has only passed if it has examined every cluster. */
 const WORST_FIRST = ['failed', 'warning', 'skipped'] as const
@@ -34,7 +34,7 @@ export async function examineSlurm(
   }
   const findings = clusters.map(async ([name, { config_file }]) => ({
     name,
-    ...(await examine(name, config_file).catch(findingOf)),
+    ...(await examine(name, config_file).catch(toFinding)),
   }))
   return combined(await Promise.all(findings))
 }

@@ -21,7 +21,7 @@ export const assignedAccounts: Check = {
     const files = ['/etc/subuid', '/etc/subgid'].map((file) =>
       readFile(file, 'utf8').catch(() => ''),
     )
-    const risks = risksOf(config, (await Promise.all(files)).join('\n'))
+    const risks = findRisks(config, (await Promise.all(files)).join('\n'))
     const found =
       (await life()) === 'runs' ? await examine(config, launcher.accounts) : ok('The settings fit.')
     if (found.result !== 'ok' || risks.length === 0) return found
@@ -47,7 +47,7 @@ async function examine({ accounts }: Config, server: ServerAccounts): Promise<Fi
 }
 
 /** Returns the warnings about a configuration. `subordinate` has the lines of subuid(5) and subgid(5). */
-export function risksOf(config: Config, subordinate: string): readonly Finding[] {
+export function findRisks(config: Config, subordinate: string): readonly Finding[] {
   const { auth, accounts, cluster, launcher } = config
   const { first = 0, last = 0 } = idRange(accounts.uids) ?? {}
   const [batch] = [...clustersOfType(config, 'slurm'), ...clustersOfType(config, 'grid-engine')]

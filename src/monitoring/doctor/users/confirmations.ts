@@ -1,5 +1,5 @@
 import { whyUnconfirmed } from '../../../auth/users/confirmations.ts'
-import { obstacleOf } from '../../../auth/users/user.ts'
+import { findObstacle } from '../../../auth/users/user.ts'
 import { usesProvider } from '../../../config/tables/auth-table.ts'
 import { PostgresUserStore } from '../../../database/stores/users/user-store.ts'
 import { formatCount } from '../../../system/formats/format-count.ts'
@@ -28,7 +28,7 @@ export const confirmations: Check = {
       now,
     }
     const causes = (await new PostgresUserStore({ database: await database() }).list())
-      .filter((user) => obstacleOf(user, circumstances) === undefined)
+      .filter((user) => findObstacle(user, circumstances) === undefined)
       .flatMap((user) => whyUnconfirmed(user, auth, now) ?? [])
     if (causes.length === 0) return ok('No user with access waits for a confirmation.')
     const why = [...new Set(causes)].map((cause) => CAUSES[cause]).join(', or ')

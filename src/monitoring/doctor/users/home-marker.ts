@@ -2,7 +2,7 @@ import { dirname } from 'node:path'
 import { findAccount } from '../../../system/accounts/accounts.ts'
 import { failed, ok, skipped, warning, type Check } from '../check.ts'
 import type { DoctorContext } from '../doctor-context.ts'
-import { remoteMountOf } from './home-mount.ts'
+import { findRemoteMount } from './home-mount.ts'
 import { requireLocalHomes } from './local-homes.ts'
 import { runOwnScript, runScript } from './run-script.ts'
 
@@ -16,7 +16,7 @@ export const homeMarker: Check = {
     const { home_marker: marker } = config.launcher
     if (marker === undefined) {
       requireLocalHomes(config)
-      const mount = remoteMountOf(await homeOf(context))
+      const mount = findRemoteMount(await homeOf(context))
       if (mount === undefined && !config.cluster.enabled)
         return skipped('Not configured, which is fine for home directories on this server.')
       const homes = mount ? `home directories from ${mount.source}` : 'shared home directories'

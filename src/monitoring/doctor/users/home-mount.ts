@@ -15,7 +15,7 @@ export interface RemoteMount {
  * Returns the mount that holds `path`, if it belongs to another server. It does not touch the path, which may hang, so
  * the caller must resolve links. `mounts` has the form of /proc/self/mounts.
  */
-export function remoteMountOf(
+export function findRemoteMount(
   path: string,
   mounts = readFileSync('/proc/self/mounts', 'utf8'),
 ): RemoteMount | undefined {

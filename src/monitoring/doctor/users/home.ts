@@ -1,7 +1,7 @@
 import { nanoid } from 'nanoid'
 import { failed, ok, warning, type Check } from '../check.ts'
 import { accountLookedAt } from './checked-account.ts'
-import { mountRisk, remoteMountOf } from './home-mount.ts'
+import { mountRisk, findRemoteMount } from './home-mount.ts'
 import { requireLocalHomes } from './local-homes.ts'
 import { runScript } from './run-script.ts'
 import { programText } from '../../../system/program-text.ts'
@@ -70,7 +70,7 @@ export const home: Check = {
     if (trouble !== undefined) return failed(reported(trouble[0]), reported(trouble[1]))
     const [ms, real = account.home] = printed.split('\n')
     const each = Number(ms) / FILES
-    const mount = remoteMountOf(real)
+    const mount = findRemoteMount(real)
     const place = mount ? `${account.home} on ${mount.source} (${mount.type})` : account.home
     const risk = mount && mountRisk(mount, { isCluster: context.config.cluster.enabled })
     if (risk !== undefined) return warning(`The home directory is ${place}. ${risk[0]}`, risk[1])

@@ -1,4 +1,4 @@
-import { reasonOf } from '../../../auth/openid/failures.ts'
+import { describeFailure } from '../../../auth/openid/failures.ts'
 import { configuredProvider } from '../../../auth/openid/configured-provider.ts'
 import { redirectUri } from '../../../auth/openid/provider.ts'
 import { renewsOffline } from '../../../config/tables/auth-table.ts'
@@ -19,7 +19,7 @@ export const identityProvider: Check = {
       await configuredProvider({ live: { config } }).check()
     } catch (error) {
       return failed(
-        `Nobody can sign in at ${issuer}: ${reasonOf(error)}`,
+        `Nobody can sign in at ${issuer}: ${describeFailure(error)}`,
         'Compare auth.openid_issuer with the issuer that the provider shows, and check the network between this server and the provider.',
       )
     }

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto'
-import { reasonOf } from '../../../auth/openid/failures.ts'
+import { describeFailure } from '../../../auth/openid/failures.ts'
 import { ownAddresses } from '../../../auth/saml/own-side.ts'
 import type { ProviderMetadata } from '../../../auth/saml/provider-metadata.ts'
 import { SamlProvider } from '../../../auth/saml/provider.ts'
@@ -16,7 +16,7 @@ export async function checkSamlProvider(config: Config, isRoot: boolean) {
     provider = await new SamlProvider({ live: { config } }).check()
   } catch (error) {
     return failed(
-      `Nobody can sign in: ${reasonOf(error)}`,
+      `Nobody can sign in: ${describeFailure(error)}`,
       'Check the keys that begin with auth.saml_, and the network between this server and the provider.',
     )
   }

@@ -14,7 +14,7 @@ import { formatChange, formatExactly } from '../../format/format-moment.ts'
 import { formatBytes } from '../../format/format-usage.ts'
 import { KIND_LOOKS } from '../../jobs/job-kinds.ts'
 import { kindOfFile } from '../../../jobs/requests/file-kinds.ts'
-import { viewOf } from '../view/view-of.ts'
+import { chooseView } from '../view/view-of.ts'
 import { folderAddress, viewAddress } from './addresses.ts'
 import type { ListChoice } from './folder-query.ts'
 import styles from './page.module.css'
@@ -302,7 +302,7 @@ function Row({
 function EntryIcon({ entry: { kind, name } }: { entry: FileEntry }): ReactNode {
   if (kind === 'directory') return <IconFolder size={20} aria-hidden className={styles['folder']} />
   const runnable = kindOfFile(name)
-  const view = viewOf(name)
+  const view = chooseView(name)
   const Picture =
     runnable !== null
       ? KIND_LOOKS[runnable].icon

@@ -1,4 +1,4 @@
-import { ApiError, errorOf } from '../../api/api.ts'
+import { ApiError, parseApiError } from '../../api/api.ts'
 
 /** A part of a file on its way to the server. */
 export interface SentPart {
@@ -28,7 +28,7 @@ export function sendPart({
       const { status, responseText } = request
       if (status === 200) resolve(JSON.parse(responseText))
       else if (status === 0) reject(new ApiError('NETWORK', 0, 'The server does not respond.'))
-      else reject(errorOf(status, responseText))
+      else reject(parseApiError(status, responseText))
     })
     signal.addEventListener('abort', stop)
     request.send(body)

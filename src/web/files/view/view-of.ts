@@ -23,7 +23,7 @@ const VIEWS: Readonly<Record<string, View>> = {
 }
 
 /** Returns how to show a file, by the extension of its name. Everything unknown may be text. */
-export function viewOf(name: string): View {
+export function chooseView(name: string): View {
   const extension = extensionOf(name)
   return (Object.hasOwn(VIEWS, extension) && VIEWS[extension]) || 'text'
 }

@@ -7,7 +7,7 @@ import { usePageHeading } from '../../shell/page.tsx'
 import { contentAddress, downloadAddress, folderAddress, isTextPath } from '../page/addresses.ts'
 import { Placeholder } from './file-query.tsx'
 import { TextFile } from './text/text-file.tsx'
-import { extensionOf, viewOf } from './view-of.ts'
+import { extensionOf, chooseView } from './view-of.ts'
 import styles from './view.module.css'
 
 const ParquetView = pageLater(async () => (await import('./parquet/parquet-view.tsx')).ParquetView)
@@ -54,7 +54,7 @@ export function ViewPage(): ReactNode {
 
 function Content({ path, name }: { path: string; name: string }): ReactNode {
   const extension = extensionOf(name)
-  if (viewOf(name) === 'picture') return <Picture path={path} name={name} />
+  if (chooseView(name) === 'picture') return <Picture path={path} name={name} />
   if (extension === 'xlsx' || extension === 'xlsm') return <WorkbookView path={path} />
   if (extension === 'parquet' || extension === 'pq') return <ParquetView path={path} />
   return <TextFile path={path} name={name} />

@@ -4,7 +4,7 @@ import { formatBytes, formatBytesOf, formatPercentOf } from '../../format/format
 import { shellQuote } from '../../../system/shell-quote.ts'
 
 /** Returns the file or command with its arguments, quoted for a shell. */
-export function commandLineOf({
+export function formatCommandLine({
   script,
   command,
   args,

@@ -11,7 +11,7 @@ import { KIND_LOOKS } from '../job-kinds.ts'
 import { RanFor } from '../ran-for.tsx'
 import { useNow } from '../../live/use-now.ts'
 import { exitWords } from './exit-words.ts'
-import { commandLineOf, usedWords } from './job-facts-words.ts'
+import { formatCommandLine, usedWords } from './job-facts-words.ts'
 import styles from './job.module.css'
 
 /** The few facts that stand above the output. */
@@ -35,7 +35,7 @@ export function JobFacts({ job }: { job: JobView }): ReactNode {
   return (
     <dl className={styles['facts']}>
       <Fact term={KIND_LOOKS[job.kind].title} wide>
-        <code>{commandLineOf(job)}</code>
+        <code>{formatCommandLine(job)}</code>
       </Fact>
       <Fact term="Limits">
         <Limits job={job} />

@@ -19,7 +19,7 @@ import { Announcement, PageTitle, usePageHeading } from '../../shell/page.tsx'
 import { SectionTitle } from '../../shell/texts.ts'
 import { JobSign } from '../job-sign.tsx'
 import { JobWarnings } from '../job-warnings.tsx'
-import { isStopping, reasonOf } from '../job-words.ts'
+import { isStopping, describeJobState } from '../job-words.ts'
 import { KindIcon } from '../kind-icon.tsx'
 import { JobButtons } from './job-buttons.tsx'
 import { JobFacts, JobSummary } from './job-facts.tsx'
@@ -58,7 +58,7 @@ export function JobPage({ id }: { id: string }): ReactNode {
 
 function JobDeps({ job }: { job: JobView }): ReactNode {
   const now = useNow(10_000)
-  const reason = reasonOf(job, now)
+  const reason = describeJobState(job, now)
   const me = useMe().data
   // No role has a right to output.
   const isPrivate = me?.role === 'user' && job.user !== me.user

@@ -7,7 +7,7 @@ import { formatBytes, formatBytesOf, formatPercentOf } from '../../format/format
 import { FinePrint } from '../../shell/texts.ts'
 import { JobSign } from '../job-sign.tsx'
 import { ShortWarnings } from '../job-warnings.tsx'
-import { describeLocation, rowReasonOf } from '../job-words.ts'
+import { describeLocation, describeJobStateInRow } from '../job-words.ts'
 import { KindIcon } from '../kind-icon.tsx'
 import { RanFor } from '../ran-for.tsx'
 import { WhatNote } from '../what-note.tsx'
@@ -36,7 +36,7 @@ export function JobRow({
   selected?: boolean | undefined
   onSelect?: ((id: string, range: boolean) => void) | undefined
 }): ReactNode {
-  const reason = rowReasonOf(job, now)
+  const reason = describeJobStateInRow(job, now)
   return (
     <tr
       role="row"

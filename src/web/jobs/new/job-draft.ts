@@ -126,7 +126,7 @@ export function kindOf(draft: Pick<JobDraft, 'what' | 'script' | 'kind'>): JobKi
 }
 
 /** Returns a message for each invalid field; empty if the draft is valid. */
-export function problemsOf(draft: JobDraft): Partial<Record<JobField, string>> {
+export function findProblems(draft: JobDraft): Partial<Record<JobField, string>> {
   const { what, script, command, args, environment, workingDirectory, webhook } = draft
   const problems: Partial<Record<JobField, string>> = {}
   if (what === 'file') {
@@ -152,7 +152,7 @@ export function problemsOf(draft: JobDraft): Partial<Record<JobField, string>> {
   return problems
 }
 
-export function bodyOf(
+export function toBody(
   draft: JobDraft,
   chosen: {
     readonly python: string | null
@@ -201,12 +201,12 @@ export type JobChanges = Omit<
  * Builds the changes that make the request of a schedule match the draft. Existing variables without a typed value keep
  * their value, which the API never returns.
  */
-export function changesOf(
+export function toChanges(
   draft: JobDraft,
   known: Pick<KnownRequest, 'environmentNames' | 'kernel' | 'notify'>,
-  chosen: Parameters<typeof bodyOf>[1],
+  chosen: Parameters<typeof toBody>[1],
 ): JobChanges {
-  const { environment = {}, name: _, ...body } = bodyOf(draft, chosen)
+  const { environment = {}, name: _, ...body } = toBody(draft, chosen)
   const gone = known.environmentNames.filter((name) => !(name in environment))
   const typed = Object.entries(environment).filter(
     ([name, value]) => value !== '' || !known.environmentNames.includes(name),

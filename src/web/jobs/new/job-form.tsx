@@ -6,7 +6,7 @@ import { useLocation } from 'wouter'
 import type { JobView } from '../../api/job-view.ts'
 import { useServices } from '../../api/services.tsx'
 import { usePostOnce } from '../../api/use-read.ts'
-import { cronOf, USUAL_CHOICE } from '../../schedules/cron-choice.ts'
+import { toCron, USUAL_CHOICE } from '../../schedules/cron-choice.ts'
 import { ownTimeZone, readCron } from '../../schedules/cron-reading.ts'
 import { TimingFields, type TimingDraft } from '../../schedules/timing-fields.tsx'
 import { useCreateSchedule } from '../../schedules/use-schedules.ts'
@@ -80,7 +80,7 @@ export function JobForm({
       return
     }
     const { choice, ...rules } = timing
-    const cron = cronOf(choice)
+    const cron = toCron(choice)
     if (readCron(cron, timing.timeZone, Date.now()).problem !== null) return
     const name = body.name ?? baseName(body.script ?? body.command ?? '')
     create.mutate({ name, cron, ...rules, enabled: true, request: body })

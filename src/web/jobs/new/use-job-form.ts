@@ -6,8 +6,8 @@ import { useHome } from '../../api/queries.ts'
 import { jobVersions } from './job-versions.ts'
 import { useVersionChoice, type VersionsChoice } from '../../new-session/version-choice.tsx'
 import {
-  bodyOf,
-  changesOf,
+  toBody,
+  toChanges,
   draftLike,
   EMPTY_DRAFT,
   JOB_FIELDS,
@@ -17,7 +17,7 @@ import {
   type JobField,
   kindOf,
   type KnownRequest,
-  problemsOf,
+  findProblems,
   withFullPaths,
 } from './job-draft.ts'
 import { type FieldView, NO_CHOICE, resourcesLike } from '../../resources/resource-draft.ts'
@@ -67,8 +67,8 @@ export function useJobForm(
     like,
   )
   const chosen = { ...versions.wanted, resources: resources.wanted }
-  const directives = useDirectives(bodyOf(draft, chosen), kind)
-  const programs = usePrograms(bodyOf(draft, chosen), kind, place.isElsewhere)
+  const directives = useDirectives(toBody(draft, chosen), kind)
+  const programs = usePrograms(toBody(draft, chosen), kind, place.isElsewhere)
   const lacksKernel = programs.missingKernel !== undefined && draft.kernel === ''
   const fields = withScriptDefaults(resources.view.fields, directives?.directives ?? [])
   const { cpus: _, ...others } = resources.problems
@@ -77,7 +77,7 @@ export function useJobForm(
   const found = {
     ...(leavesCpus ? others : resources.problems),
     ...(lacksKernel && { kernel: 'Choose a kernel.' }),
-    ...problemsOf(draft),
+    ...findProblems(draft),
   }
   const reported = problemsByField(error, JOB_FIELDS).fields
   return {
@@ -92,8 +92,8 @@ export function useJobForm(
       setTried(true)
       return Object.keys(found).length === 0
     },
-    body: () => bodyOf(draft, chosen),
-    changes: (known) => changesOf(draft, known, chosen),
+    body: () => toBody(draft, chosen),
+    changes: (known) => toChanges(draft, known, chosen),
   }
 }
 

@@ -6,7 +6,7 @@ import {
   newBatchRecord,
 } from '../../../../src/launcher/plugins/kit/batch/record.ts'
 import { JobSubmission } from '../../../../src/launcher/plugins/kit/batch/submission.ts'
-import { verdictOf } from '../../../../src/launcher/plugins/kit/batch/verdict.ts'
+import { decideVerdict } from '../../../../src/launcher/plugins/kit/batch/verdict.ts'
 import { submittedJob } from '../../../../src/launcher/service/plugin-requests.ts'
 import { silent } from '../../../fixtures/silent-log.ts'
 
@@ -27,7 +27,10 @@ t.test('a job that was stopped or killed is not submitted again', async (t) => {
   for (const listed of [undefined, failed] satisfies (ListedJob | undefined)[]) {
     for (const [what, changes, names, isSubmitted] of cases) {
       const findings = { listed, folder: folderState(names), isAccountingLate: false }
-      const verdict = verdictOf({ ...JOB, ...changes }, findings, { name: 'Grid', losesJobs: true })
+      const verdict = decideVerdict({ ...JOB, ...changes }, findings, {
+        name: 'Grid',
+        losesJobs: true,
+      })
       t.equal(verdict.do === 'resubmit', isSubmitted, `${what}, ${listed ? 'node failed' : 'lost'}`)
     }
   }

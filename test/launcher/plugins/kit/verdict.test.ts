@@ -7,7 +7,7 @@ import {
   LOST,
   newBatchRecord,
 } from '../../../../src/launcher/plugins/kit/batch/record.ts'
-import { needsFolder, verdictOf } from '../../../../src/launcher/plugins/kit/batch/verdict.ts'
+import { needsFolder, decideVerdict } from '../../../../src/launcher/plugins/kit/batch/verdict.ts'
 import { submittedJob } from '../../../../src/launcher/service/plugin-requests.ts'
 
 const ACCOUNT = { name: 'ada', uid: 1000, gid: 1000, home: '/home/ada', shell: '/bin/sh' }
@@ -28,7 +28,7 @@ function decide(
 ) {
   const folder = names && folderState(names, code)
   const findings = { listed: whole(listed), folder, isAccountingLate }
-  return verdictOf({ ...JOB, ...job }, findings, { name: 'Grid', losesJobs })
+  return decideVerdict({ ...JOB, ...job }, findings, { name: 'Grid', losesJobs })
 }
 
 /** Returns the verdict in a few words. */
@@ -191,7 +191,7 @@ t.test('without a noted cause, a program must have ended before its removal', as
   const listed = whole({ status: 'Killed', interruption: 'removal', endsAt: 5000 })
   const endedAt = (aliveAt: number) => {
     const folder = { ...folderState([RUN, 'ticks-0.150', 'ticks-1.50'], '0'), aliveAt }
-    return verdictOf(JOB, { listed, folder, isAccountingLate: false }, { name: 'Grid' })
+    return decideVerdict(JOB, { listed, folder, isAccountingLate: false }, { name: 'Grid' })
   }
   t.match(endedAt(4000), { state: { status: 'Finished', endsAt: 4000, cpuSeconds: 2 } })
   t.match(endedAt(5000), { state: { status: 'Killed' } })

@@ -6,7 +6,7 @@ import {
   jobManifest,
   secretManifest,
 } from '../../../../src/launcher/plugins/kubernetes/manifests.ts'
-import { stateOf } from '../../../../src/launcher/plugins/kubernetes/job-state.ts'
+import { toJobState } from '../../../../src/launcher/plugins/kubernetes/job-state.ts'
 import { JobTable } from '../../../../src/launcher/plugins/kubernetes/job-table.ts'
 import {
   type ApiEvent,
@@ -288,7 +288,7 @@ t.test('a pod is deleted although its node has forgotten that its program ran', 
   const status = { phase: 'Failed', containerStatuses: [{ name: 'job', state }] }
   const pod = apiPod.parse({ metadata, status })
   const seen = { job: apiJob.parse({ metadata, spec: {} }), event: undefined, memoryMib: null }
-  t.match(stateOf({ ...seen, pods: [{ pod, isGone: false, hasStarted: true }] }), {
+  t.match(toJobState({ ...seen, pods: [{ pod, isGone: false, hasStarted: true }] }), {
     status: 'Killed',
     statusMessage: 'The pod of the job was deleted in Kubernetes.',
   })
@@ -299,7 +299,7 @@ t.test('a pod that its node has ended is no success', async (t) => {
   const end = (more: object, terminated: object = { exitCode: 0 }, event?: ApiEvent) => {
     const status = { containerStatuses: [{ name: 'job', state: { terminated } }], ...more }
     const pods = [{ pod: apiPod.parse({ metadata, status }), isGone: false }]
-    return stateOf({
+    return toJobState({
       job: apiJob.parse({ metadata, spec: {} }),
       pods,
       event,

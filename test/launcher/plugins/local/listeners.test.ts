@@ -3,7 +3,7 @@ import t from 'tap'
 import {
   type Listener,
   parseListeners,
-  portsOf,
+  findServedPorts,
   readListeners,
 } from '../../../../src/launcher/plugins/kit/served-ports.ts'
 import { parseSocketLink } from '../../../../src/launcher/plugins/kit/processes.ts'
@@ -121,11 +121,11 @@ t.test('a port belongs to a job only at addresses where no other process respond
     ],
   ]
   for (const [what, listeners, served] of cases) {
-    const addresses = portsOf(listeners, 1000, own).map(({ address }) => address as string)
+    const addresses = findServedPorts(listeners, 1000, own).map(({ address }) => address as string)
     t.same(addresses, served, what)
   }
   const shared = [listener(LOOPBACK, 80, '2'), listener(LOOPBACK, 80, '1')]
-  t.same(portsOf([...shared, listener(ANY, 8, '1')], 1000, own), [
+  t.same(findServedPorts([...shared, listener(ANY, 8, '1')], 1000, own), [
     { port: 8, address: '127.0.0.1', process: 'python3', listener: '1' },
     { port: 80, address: '127.0.0.1', process: 'R', listener: '1,2' },
   ])
@@ -138,7 +138,7 @@ t.test('a port never belongs to a job that does not hold its socket', async () =
       fc.uniqueArray(fc.integer({ min: 1, max: 20 })),
       (all, own) => {
         const holders = new Map(own.map((inode) => [String(inode), { process: 'app' }]))
-        return portsOf(all, 1000, holders).every(({ port, listener: name }) =>
+        return findServedPorts(all, 1000, holders).every(({ port, listener: name }) =>
           name
             .split(',')
             .every((inode) =>

@@ -7,7 +7,7 @@ import { type Account, parsePasswd } from '../../../../src/system/accounts/accou
 import { PluginError } from '../../../../src/launcher/service/plugin-error.ts'
 import { refusal } from '../../../../src/launcher/plugins/kit/job-accounts.ts'
 import { jobCommand } from '../../../../src/launcher/plugins/local/job-command.ts'
-import { endingOf } from '../../../../src/launcher/plugins/kit/job-record.ts'
+import { decideEnding } from '../../../../src/launcher/plugins/kit/job-record.ts'
 import {
   cpuPercent,
   cpuSeconds,
@@ -160,7 +160,7 @@ t.test('finds the processes of a job and no others', async (t) => {
 
 t.test('derives the final status of a job from its exit code and other records', async (t) => {
   const end = (exitCode?: number, killRequested = false, rebooted = false, trouble = '') => {
-    const ending = endingOf({ exitCode, killRequested, rebooted, trouble })
+    const ending = decideEnding({ exitCode, killRequested, rebooted, trouble })
     return [ending.status, ending.exitCode, ending.statusMessage]
   }
   t.same(end(0), ['Finished', 0, ''])
@@ -177,8 +177,8 @@ t.test('derives the final status of a job from its exit code and other records',
     'the exit code shows that the job started',
   )
   const full = { killRequested: false, rebooted: false, trouble: '', isDiskFull: true }
-  t.equal(endingOf({ ...full, exitCode: 1 }).statusMessage, "The server's disk was full.")
-  t.equal(endingOf({ ...full, exitCode: 0 }).statusMessage, '')
+  t.equal(decideEnding({ ...full, exitCode: 1 }).statusMessage, "The server's disk was full.")
+  t.equal(decideEnding({ ...full, exitCode: 0 }).statusMessage, '')
   t.match(end(), strictly(['Failed', null, /exit code is unknown/]))
   t.match(end(undefined, false, true), strictly(['Failed', null, /server restarted/]))
 })

@@ -3,10 +3,10 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import t from 'tap'
-import { choicesOf } from '../../../../src/launcher/plugins/slurm/choices.ts'
-import { outcomeOf } from '../../../../src/launcher/plugins/slurm/commands.ts'
-import { commentOf, markIn } from '../../../../src/launcher/plugins/slurm/comment.ts'
-import { newJobId, uidOf } from '../../../../src/launcher/plugins/kit/batch/job-id.ts'
+import { parseChoices } from '../../../../src/launcher/plugins/slurm/choices.ts'
+import { toOutcome } from '../../../../src/launcher/plugins/slurm/commands.ts'
+import { formatComment, markIn } from '../../../../src/launcher/plugins/slurm/comment.ts'
+import { newJobId, parseUid } from '../../../../src/launcher/plugins/kit/batch/job-id.ts'
 import { pollInterval } from '../../../../src/launcher/plugins/kit/batch/plugin.ts'
 import { changeOf } from '../../../../src/launcher/plugins/kit/batch/updates.ts'
 import {
@@ -192,10 +192,10 @@ t.test('comments of users cannot pretend to be the jobs of others', async (t) =>
 
 t.test('the mark of a job is found in a comment that the site has extended', async (t) => {
   const mark = `atelier:${ID}:one`
-  t.equal(commentOf(mark, ['session:a b']), `${mark} session%3Aa%20b`)
-  t.equal(markIn(`site=1,${commentOf(mark, [])},billing=biology`), mark)
+  t.equal(formatComment(mark, ['session:a b']), `${mark} session%3Aa%20b`)
+  t.equal(markIn(`site=1,${formatComment(mark, [])},billing=biology`), mark)
   t.equal(markIn('a job of mine'), undefined)
-  t.throws(() => commentOf(mark, ['x'.repeat(1000)]), /too long for Slurm/)
+  t.throws(() => formatComment(mark, ['x'.repeat(1000)]), /too long for Slurm/)
 })
 
 t.test(
@@ -205,8 +205,8 @@ t.test(
     t.equal(newJobId(1001, job), newJobId(1001, { ...job, tags: ['key:one'] }))
     t.not(newJobId(1001, job), newJobId(1001, { ...job, tags: ['key:two'] }))
     t.not(newJobId(1001, { user: 'ada', tags: [] }), newJobId(1001, { user: 'ada', tags: [] }))
-    t.equal(uidOf(newJobId(1001, job)), 1001)
-    t.equal(uidOf('0123456789ab'), undefined)
+    t.equal(parseUid(newJobId(1001, job)), 1001)
+    t.equal(parseUid('0123456789ab'), undefined)
   },
 )
 
@@ -219,14 +219,14 @@ t.test('the accounting database has the same results in other words', async (t) 
 
 t.test('a command without an answer proves nothing, other failures do', async (t) => {
   const kindOf = (stderr: string, more: object = {}) =>
-    outcomeOf({ exitCode: 1, timedOut: false, stdout: '', stderr, ...more }).kind
+    toOutcome({ exitCode: 1, timedOut: false, stdout: '', stderr, ...more }).kind
   const failed = 'sbatch: error: Batch job submission failed: '
   t.equal(kindOf(`${failed}Socket timed out on send/recv operation`), 'unknown')
   t.equal(kindOf('', { exitCode: undefined, timedOut: true }), 'unknown')
   t.equal(kindOf('', { exitCode: undefined }), 'unknown')
   t.equal(kindOf(`${failed}Unable to contact slurm controller (connect failure)`), 'unreached')
   t.match(
-    outcomeOf({ exitCode: 1, timedOut: false, stdout: '', stderr: `${failed}Invalid account` }),
+    toOutcome({ exitCode: 1, timedOut: false, stdout: '', stderr: `${failed}Invalid account` }),
     { kind: 'refused', message: 'Invalid account' },
   )
 })
@@ -305,7 +305,7 @@ t.test(
 
 t.test('settings that Slurm lacks are refused by name', async (t) => {
   const choices = (name: string, value: string) =>
-    choicesOf(submittedJob.parse({ exe: 'x', config: [{ name, value }] }))
+    parseChoices(submittedJob.parse({ exe: 'x', config: [{ name, value }] }))
   t.throws(() => choices('reservation', 'x'), /do not support the setting reservation/)
   t.throws(() => choices('timeLimitSeconds', 'x'), /must be a whole number above 0/)
 })

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { outcomeOf } from '../../../../src/launcher/plugins/slurm/commands.ts'
+import { toOutcome } from '../../../../src/launcher/plugins/slurm/commands.ts'
 import { applyVerdicts } from '../../../../src/launcher/plugins/slurm/verdicts.ts'
 import { waitSentence } from '../../../../src/launcher/plugins/slurm/wait-reasons.ts'
 
@@ -7,7 +7,7 @@ import { waitSentence } from '../../../../src/launcher/plugins/slurm/wait-reason
 function refusal(...errors: readonly string[]) {
   const lines = errors.with(-1, `Batch job submission failed: ${errors.at(-1)}`)
   const stderr = lines.map((line) => `sbatch: error: ${line}`).join('\n')
-  return outcomeOf({ exitCode: 1, timedOut: false, stdout: '', stderr })
+  return toOutcome({ exitCode: 1, timedOut: false, stdout: '', stderr })
 }
 
 t.test("a refusal has the site's own words, whatever they are", async (t) => {

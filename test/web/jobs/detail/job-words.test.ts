@@ -1,7 +1,7 @@
 import t from 'tap'
 import type { JobView } from '../../../../src/web/api/job-view.ts'
 import { exitWords } from '../../../../src/web/jobs/detail/exit-words.ts'
-import { commandLineOf, usedWords } from '../../../../src/web/jobs/detail/job-facts-words.ts'
+import { formatCommandLine, usedWords } from '../../../../src/web/jobs/detail/job-facts-words.ts'
 import { nothingWords, removedWords } from '../../../../src/web/jobs/detail/nothing-words.ts'
 import { jobView } from './job-view.ts'
 
@@ -34,10 +34,10 @@ t.test('shows the command line with shell quoting', async (t) => {
   const script = '/home/alice/a b.sh'
   const args = ['--n=3', 'x y', "it's", '']
   t.equal(
-    commandLineOf({ script, command: null, args }),
+    formatCommandLine({ script, command: null, args }),
     `'/home/alice/a b.sh' --n=3 'x y' 'it'\\''s' ''`,
   )
-  t.equal(commandLineOf({ script: null, command: 'render', args: [] }), 'render')
+  t.equal(formatCommandLine({ script: null, command: 'render', args: [] }), 'render')
 })
 
 t.test(

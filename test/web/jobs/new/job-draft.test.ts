@@ -1,11 +1,11 @@
 import t from 'tap'
 import {
-  bodyOf,
-  changesOf,
+  toBody,
+  toChanges,
   draftLike,
   EMPTY_DRAFT,
   kindOf,
-  problemsOf,
+  findProblems,
   type JobDraft,
 } from '../../../../src/web/jobs/new/job-draft.ts'
 import { jobView } from '../../../browser/job-scenes.ts'
@@ -22,28 +22,28 @@ const filled: JobDraft = {
 }
 
 t.test('the request contains only the fields that the user filled in', async (t) => {
-  t.same(problemsOf(filled), {})
-  t.same(bodyOf(filled, chosen), {
+  t.same(findProblems(filled), {})
+  t.same(toBody(filled, chosen), {
     script: '/home/alice/a.R',
     args: ['--x', '1 2'],
     environment: { KEY: ' secret ' },
     r: 'r-4.3',
   })
   const command = { ...filled, what: 'command', command: 'backup', args: '' } as const
-  t.same(bodyOf(command, { ...chosen, r: null }), {
+  t.same(toBody(command, { ...chosen, r: null }), {
     command: 'backup',
     args: [],
     environment: { KEY: ' secret ' },
   })
   t.same(
-    bodyOf({ ...filled, script: '/n.ipynb', args: 'alpha=1' }, chosen).args,
+    toBody({ ...filled, script: '/n.ipynb', args: 'alpha=1' }, chosen).args,
     ['alpha=1'],
     'notebooks take parameters',
   )
 })
 
 t.test('shows each problem at its field', async (t) => {
-  const problem = (changes: Partial<JobDraft>) => problemsOf({ ...filled, ...changes })
+  const problem = (changes: Partial<JobDraft>) => findProblems({ ...filled, ...changes })
   t.match(problem({ script: '' }), { script: /Choose a file/ })
   t.match(problem({ script: 'a.R' }), { script: /path that starts with \// })
   t.match(problem({ script: '/home/' }), { script: /folder/ })
@@ -68,7 +68,7 @@ t.test('a copy of a job starts with all known settings of that job', async (t) =
     webhook: 'https://example.org/hook',
   })
   const draft = draftLike(like)
-  t.same(bodyOf(draft, { ...chosen, resources: { cluster: 'hpc' } }), {
+  t.same(toBody(draft, { ...chosen, resources: { cluster: 'hpc' } }), {
     script: like.script,
     args: ['a b', ''],
     environment: { KEY: '' },
@@ -87,12 +87,12 @@ t.test(
   async (t) => {
     const like = jobView('fit', { environmentNames: ['KEY', 'B'], webhook: 'https://example.org/' })
     const draft = draftLike(like)
-    const changes = changesOf({ ...draft, webhook: '', script: '/x.py' }, like, chosen)
+    const changes = toChanges({ ...draft, webhook: '', script: '/x.py' }, like, chosen)
     t.equal(changes.webhook, null)
     t.equal(changes.kind, 'python', 'the kind follows from the file extension')
     t.same(changes.environment, {})
     const change = (environment: JobDraft['environment']) =>
-      changesOf({ ...draft, environment }, like, chosen).environment
+      toChanges({ ...draft, environment }, like, chosen).environment
     const more = [
       { key: 8, name: 'C', value: 'c' },
       { key: 9, name: 'EMPTY', value: '' },

@@ -6,7 +6,7 @@ import type { Account } from '../batch-system.ts'
 import type { AccountCommands } from './commands.ts'
 import { CANCELED, type FolderState } from './folder-state.ts'
 import { silentFolder } from './folders.ts'
-import { fitsKey, uidOf } from './job-id.ts'
+import { fitsKey, parseUid } from './job-id.ts'
 import { type BatchDeps, searchId } from './parts.ts'
 import { type BatchRecord, LOST, recordFields } from './record.ts'
 
@@ -31,7 +31,7 @@ export async function findRecord(deps: AdoptionDeps, id: string): Promise<BatchR
 }
 
 async function ownerOf(deps: AdoptionDeps, id: string): Promise<Account | undefined> {
-  const uid = uidOf(id)
+  const uid = parseUid(id)
   if (uid === undefined) return undefined
   const { stdout } = await deps.commands.run(['getent', 'passwd', String(uid)])
   const name = parsePasswd(stdout)?.name

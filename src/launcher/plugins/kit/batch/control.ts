@@ -4,8 +4,8 @@ import { invalidRequest, PLUGIN_ERROR, PluginError } from '../../../service/plug
 import type { Operation, Status } from '../batch-system.ts'
 import { wrongState } from '../job-record.ts'
 import { CANCELED } from './folder-state.ts'
-import { type BatchDeps, noResponseError, refusalOf } from './parts.ts'
-import { batchJobOf, type BatchRecord, LOST } from './record.ts'
+import { type BatchDeps, noResponseError, toPluginError } from './parts.ts'
+import { toBatchJob, type BatchRecord, LOST } from './record.ts'
 import type { JobUpdates } from './updates.ts'
 
 /** How long to try to suspend a job, and the time between two attempts, in ms. */
@@ -104,10 +104,10 @@ export class JobControl {
     // The id of a job that is not listed may belong to another job by now.
     if (job.batchId === LOST || updates.hasVanished(job.id)) return
     await system
-      .control({ ...batchJobOf(job), ...(task !== undefined && { task }) }, operation)
+      .control({ ...toBatchJob(job), ...(task !== undefined && { task }) }, operation)
       .catch((error: unknown) => {
         log.warn({ err: error, job: job.id, operation }, 'Cannot control a job')
-        throw refusalOf(error) ?? noResponseError(system)
+        throw toPluginError(error) ?? noResponseError(system)
       })
   }
 }

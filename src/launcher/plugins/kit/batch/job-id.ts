@@ -23,11 +23,11 @@ export function newJobId(uid: number, { user, tags }: Pick<SubmittedJob, 'user' 
 
 /** Returns false if the tags have the key of another submission than that of the job with this id. */
 export function fitsKey(id: string, job: Pick<SubmittedJob, 'user' | 'tags'>): boolean {
-  return !job.tags.some((tag) => tag.startsWith(KEY)) || newJobId(uidOf(id) ?? 0, job) === id
+  return !job.tags.some((tag) => tag.startsWith(KEY)) || newJobId(parseUid(id) ?? 0, job) === id
 }
 
 /** Returns the uid in a job's id, or undefined if the id is not one of ours. */
-export function uidOf(id: string): number | undefined {
+export function parseUid(id: string): number | undefined {
   const [, uid] = /^([0-9a-z]{1,7})-[0-9a-z]{16}$/.exec(id) ?? []
   return uid === undefined ? undefined : Number.parseInt(uid, 36)
 }
@@ -42,6 +42,6 @@ export function markOf({ id, attempt }: { readonly id: string; readonly attempt:
   return `atelier:${id}:${attempt}`
 }
 
-export function jobIdOf(mark: string): string | undefined {
+export function parseJobId(mark: string): string | undefined {
   return mark.split(':')[1]
 }

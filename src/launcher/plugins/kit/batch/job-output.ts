@@ -13,7 +13,7 @@ import {
 import { OutputDecoder } from '../output-decoder.ts'
 import type { BatchSystem } from '../batch-system.ts'
 import type { AccountCommands } from './commands.ts'
-import { accountOf, batchJobOf, type BatchRecord, isArray } from './record.ts'
+import { accountOf, toBatchJob, type BatchRecord, isArray } from './record.ts'
 import type { BatchJobs } from './jobs.ts'
 
 /** How long to wait for an output file that does not exist yet, in ms. */
@@ -163,7 +163,7 @@ export class JobOutput implements OutputSource {
   ): AsyncGenerator<Buffer> {
     const { system, commands } = this.#deps
     const words = ['tail', ...args, '--', file]
-    const inside = where === 'there' ? system.inside?.(batchJobOf(job), words) : undefined
+    const inside = where === 'there' ? system.inside?.(toBatchJob(job), words) : undefined
     const tail = commands.start(inside ?? { words }, accountOf(job))
     tail.on('error', () => tail.stdout.destroy())
     const stop = () => {

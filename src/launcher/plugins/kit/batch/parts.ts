@@ -25,7 +25,7 @@ export function noResponseError({ name }: Pick<BatchSystem, 'name'>): PluginErro
 }
 
 /** Returns the error for the Launcher if a plugin has refused a request, and undefined for all other errors. */
-export function refusalOf(error: unknown): PluginError | undefined {
+export function toPluginError(error: unknown): PluginError | undefined {
   if (error instanceof Refusal) return invalidRequest(error.message)
   const isRefused = error instanceof PluginError && error.errorCode !== PLUGIN_ERROR.timeout
   return isRefused ? error : undefined

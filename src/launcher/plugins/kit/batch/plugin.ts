@@ -15,7 +15,7 @@ import {
 import { AccountCommands } from './commands.ts'
 import { BatchJobs } from './jobs.ts'
 import { JobOutput } from './job-output.ts'
-import { noResponseError, refusalOf } from './parts.ts'
+import { noResponseError, toPluginError } from './parts.ts'
 import { reportedRecord } from './record.ts'
 import { JobUsage } from './job-usage.ts'
 import { requireRunning } from '../job-record.ts'
@@ -91,7 +91,7 @@ async function clusterInfo(
   user: string,
 ): Promise<PluginResponse> {
   const description = await system.describe?.(user).catch((error: unknown) => {
-    throw refusalOf(error) ?? noResponseError(system)
+    throw toPluginError(error) ?? noResponseError(system)
   })
   return {
     supportsContainers: false,

@@ -4,7 +4,7 @@ import { jobTask, MAX_TASKS } from '../../../job-array.ts'
 import type { SubmittedJob } from '../../../service/plugin-requests.ts'
 import type { Account, BatchJob, ListedJob } from '../batch-system.ts'
 import { type JobRecord, jobRecord, newRecord } from '../job-record.ts'
-import { jobIdOf, newAttempt } from './job-id.ts'
+import { parseJobId, newAttempt } from './job-id.ts'
 
 /** Stands for the id of a job that the batch system has lost. No job has this id. */
 export const LOST = '0'
@@ -99,7 +99,7 @@ export function accountOf({ user, uid, gid, home }: BatchRecord): Account {
   return { name: user, uid, gid, home, shell: '/bin/sh' }
 }
 
-export function batchJobOf(job: BatchRecord): BatchJob {
+export function toBatchJob(job: BatchRecord): BatchJob {
   return { id: job.batchId ?? LOST, account: accountOf(job) }
 }
 
@@ -113,7 +113,7 @@ export function hasOwner({ owner }: ListedJob, { user, uid }: BatchRecord): bool
  * because a controller that was killed reuses ids.
  */
 export function isSameJob(listed: ListedJob, job: BatchRecord): boolean {
-  const isOther = listed.mark !== undefined && jobIdOf(listed.mark) !== job.id
+  const isOther = listed.mark !== undefined && parseJobId(listed.mark) !== job.id
   return listed.id === job.batchId && hasOwner(listed, job) && !isOther
 }
 

@@ -3,10 +3,11 @@ import { INTERRUPTED_CODE, isFinalStatus, type JobTask } from '../../../service/
 import type { ListedJob, Runs } from '../batch-system.ts'
 import type { FolderState } from './folder-state.ts'
 import type { BatchRecord } from './record.ts'
-import { type Findings, type JobState, type Verdict, verdictOf } from './verdict.ts'
+import { type Findings, type JobState, type Verdict, decideVerdict } from './verdict.ts'
 
-type Job = Parameters<typeof verdictOf>[0] & Pick<BatchRecord, 'tasks'> & { readonly runs: Runs }
-type System = Parameters<typeof verdictOf>[2]
+type Job = Parameters<typeof decideVerdict>[0] &
+  Pick<BatchRecord, 'tasks'> & { readonly runs: Runs }
+type System = Parameters<typeof decideVerdict>[2]
 
 /** What one look has found out about a job with several runs. An array is listed once for each task. */
 interface RunFindings extends Omit<Findings, 'listed'> {
@@ -21,7 +22,7 @@ export function verdictOfRuns(job: Job, findings: RunFindings, system: System): 
     return ofRounds(job, { ...findings, listed: listed[0], folder }, system)
   const active = listed.filter(({ status }) => status === undefined || !isFinalStatus(status))
   const first = active.find(({ status }) => status === 'Running') ?? active[0] ?? listed[0]
-  const ofAll = verdictOf(job, { ...findings, listed: first }, system)
+  const ofAll = decideVerdict(job, { ...findings, listed: first }, system)
   // Until a task begins, the array waits, fails and is submitted again like any job.
   if (!folder.hasBegun && !('state' in ofAll)) return ofAll
   if (ofAll.do === 'follow') return ofAll
@@ -44,9 +45,9 @@ function ofRounds(
   system: System,
 ): Verdict {
   const { listed, folder } = findings
-  if (listed === undefined || !folder.hasBegun) return verdictOf(job, findings, system)
+  if (listed === undefined || !folder.hasBegun) return decideVerdict(job, findings, system)
   const { status, requeues = 0, message = '' } = listed
-  if (!job.runs.mayRequeue) return verdictOf(job, findings, system)
+  if (!job.runs.mayRequeue) return decideVerdict(job, findings, system)
   // The folder was read after the list, so the first round may just have begun.
   const isBack = requeues > 0 && status === 'Pending'
   const seen: ListedJob = isBack
@@ -61,7 +62,7 @@ function ofRounds(
         message: requeues > 0 ? `Round ${requeues + 1}. ${message}`.trim() : message,
       }
   const exitCode = status === 'Finished' ? folder.exitCode : undefined
-  return verdictOf(job, { ...findings, listed: seen, folder: { ...folder, exitCode } }, system)
+  return decideVerdict(job, { ...findings, listed: seen, folder: { ...folder, exitCode } }, system)
 }
 
 interface TaskFindings {

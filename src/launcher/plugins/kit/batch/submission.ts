@@ -4,7 +4,7 @@ import { type SubmittedJob, submittedJob } from '../../../service/plugin-request
 import { type ScriptOptions, Unreachable } from '../batch-system.ts'
 import { describeJob } from './adoption.ts'
 import { markOf, newAttempt, newJobId } from './job-id.ts'
-import { type BatchDeps, noResponseError, refusalOf, searchId } from './parts.ts'
+import { type BatchDeps, noResponseError, toPluginError, searchId } from './parts.ts'
 import { accountOf, type BatchRecord, LOST, newBatchRecord } from './record.ts'
 import { batchVariables, VARIABLES_FILE } from '../start/batch-script.ts'
 
@@ -112,7 +112,7 @@ export class JobSubmission {
       return undefined
     } catch (error) {
       if (error instanceof Unreachable) jobs.change(job.id, { resubmissions: job.resubmissions })
-      const refusal = refusalOf(error)
+      const refusal = toPluginError(error)
       if (refusal === undefined) throw error
       return refusal.message
     }
@@ -142,7 +142,7 @@ export class JobSubmission {
     try {
       await this.#send(record, request).finally(() => this.#sending.delete(id))
     } catch (error) {
-      const refusal = refusalOf(error)
+      const refusal = toPluginError(error)
       if (refusal !== undefined || error instanceof Unreachable) {
         jobs.forget(id)
         await folders.withdraw(record)

@@ -5,10 +5,16 @@ import type { ListedJob } from '../batch-system.ts'
 import { CANCELED } from './folder-state.ts'
 import { withNotices } from './notices.ts'
 import type { BatchDeps } from './parts.ts'
-import { batchJobOf, type BatchRecord, isArray, isSameJob, LOST } from './record.ts'
+import { toBatchJob, type BatchRecord, isArray, isSameJob, LOST } from './record.ts'
 import { verdictOfRuns } from './runs.ts'
 import type { JobSubmission } from './submission.ts'
-import { type Findings, type JobState, needsFolder, type Verdict, verdictOf } from './verdict.ts'
+import {
+  type Findings,
+  type JobState,
+  needsFolder,
+  type Verdict,
+  decideVerdict,
+} from './verdict.ts'
 
 /** A scheduler estimates the start of a job anew all the time. Smaller differences are not reported, in ms. */
 const NOTABLE = 60_000
@@ -119,7 +125,7 @@ export class JobUpdates {
     const { runs } = now
     const verdict = runs
       ? verdictOfRuns({ ...now, runs }, { ...findings, listed: all }, system)
-      : verdictOf(now, findings, system)
+      : decideVerdict(now, findings, system)
     await this.#act(now, verdict, findings)
   }
 
@@ -134,7 +140,7 @@ export class JobUpdates {
       poller.expectChange(id)
       if (listed?.status !== 'Pending' || listed.id === verdict.batchId) return
       // This copy has no permit, so it would only wait and end.
-      await system.control(batchJobOf(job), 'cancel').catch(() => undefined)
+      await system.control(toBatchJob(job), 'cancel').catch(() => undefined)
     }
     if (verdict.do !== 'resubmit') return
     // The submission must not delay the next look.
@@ -174,7 +180,7 @@ async function lookup(
   jobs: readonly BatchRecord[],
   ask: BatchDeps['system']['list'],
 ): Promise<Lookup> {
-  const known = jobs.filter(({ batchId }) => batchId !== LOST).map(batchJobOf)
+  const known = jobs.filter(({ batchId }) => batchId !== LOST).map(toBatchJob)
   const listed = known.length === 0 ? [] : await ask(known)
   const byId = new Map(listed.map(({ id }) => [id, [] as ListedJob[]]))
   for (const each of listed) byId.get(each.id)?.push(each)

@@ -60,7 +60,7 @@ export function needsFolder(job: Job, listed: ListedJob | undefined): boolean {
 }
 
 /** Decides what happens to a job that has not ended. */
-export function verdictOf(job: Job, findings: Findings, system: System): Verdict {
+export function decideVerdict(job: Job, findings: Findings, system: System): Verdict {
   const verdict = plainVerdict(job, findings, system)
   if (verdict.do !== 'change' && verdict.do !== 'conclude') return verdict
   const { state } = verdict

@@ -1,6 +1,6 @@
 import { tryOr } from '../../../../system/fallbacks.ts'
 import { contentAddress, viewAddress } from '../../page/addresses.ts'
-import { viewOf } from '../view-of.ts'
+import { chooseView } from '../view-of.ts'
 
 /** The file that contains a link or a picture. */
 export interface Origin {
@@ -15,7 +15,7 @@ export function pictureAddress(source: string, { path, attachments }: Origin): s
     return attachments?.get(decoded(source.slice('attachment:'.length))) || null
   }
   const file = fileOf(source, path)
-  return file !== null && viewOf(file) === 'picture' ? contentAddress(file) : null
+  return file !== null && chooseView(file) === 'picture' ? contentAddress(file) : null
 }
 
 /** Returns the address that a link opens; null if it is neither a web page, a mail address nor a file. */

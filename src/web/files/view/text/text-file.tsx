@@ -5,7 +5,7 @@ import { pageLater } from '../../../shell/load-later.tsx'
 import { NotLoaded, Placeholder, useFileQuery } from '../file-query.tsx'
 import { Notes } from '../notes.tsx'
 import { MIB } from '../ranged-file.ts'
-import { extensionOf, viewOf } from '../view-of.ts'
+import { extensionOf, chooseView } from '../view-of.ts'
 import styles from '../view.module.css'
 import { decodeText, type Detected, detectEncoding, type FileStart } from './decode-text.ts'
 import { ENCODINGS, isEncoding } from './encodings.ts'
@@ -41,7 +41,7 @@ interface Named {
 
 /** A file that may be text: a table, a notebook, Markdown, code or anything else. */
 export function TextFile({ path, name }: Named): ReactNode {
-  const most = viewOf(name) === 'notebook' ? NOTEBOOK_BYTES : TEXT_BYTES
+  const most = chooseView(name) === 'notebook' ? NOTEBOOK_BYTES : TEXT_BYTES
   const query = useFileQuery(path, 'text', async (readPart) => {
     const { bytes, size } = await readPart({ from: 0, most })
     const start = { bytes, isWhole: bytes.length === size }
@@ -114,7 +114,7 @@ function Decoded({
 
 /** Returns the ways to show a file, with the default first. */
 function formsOf(name: string, { isWhole }: FileStart): readonly Form[] {
-  const view = viewOf(name)
+  const view = chooseView(name)
   if (view === 'table') return ['table', 'text']
   if ((view === 'notebook' || view === 'markdown') && isWhole) return [view, 'text']
   return MAYBE_TABLES.has(extensionOf(name)) ? ['text', 'table'] : ['text']
