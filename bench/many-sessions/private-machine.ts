@@ -10,7 +10,7 @@ import {
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { systemCode } from '../../src/errors.ts'
-import { ownTrackingCgroup } from '../../src/launcher/plugins/local/cgroup-places.ts'
+import { ownTrackingCgroup } from '../../src/launcher/plugins/local/cgroup-paths.ts'
 import { cgroupOfScratch } from '../../src/launcher/plugins/local/tracking-cgroups.ts'
 import { SERVERS } from './load-plan.ts'
 

@@ -1,4 +1,4 @@
-import type { LocalConnection } from '../../src/database/embedded/server-answer.ts'
+import type { LocalConnection } from '../../src/database/embedded/await-server.ts'
 import type { Hinting } from './hinting-database.ts'
 
 /** The arguments of a process of this benchmark. */

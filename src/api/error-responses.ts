@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { ERRORS, type ErrorCode } from '../errors.ts'
-import { trueOrMissing } from './answer-fields.ts'
+import { trueOrMissing } from './response-fields.ts'
 import type { JsonSchema } from './json-schemas.ts'
 import type { AddedOperation } from './operation.ts'
 

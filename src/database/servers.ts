@@ -3,7 +3,7 @@ import { ConfigError } from '../config.ts'
 import { parseDatabaseUrl } from '../config/database-url.ts'
 import { systemCode } from '../errors.ts'
 import { systemBundle } from '../system/trusted-certificates.ts'
-import type { LocalConnection } from './embedded/server-answer.ts'
+import type { LocalConnection } from './embedded/await-server.ts'
 import { parameterProblems } from './url-parameters.ts'
 
 const CONNECT_SECONDS = 3

@@ -2,7 +2,7 @@
 import { chmodSync } from 'node:fs'
 import { env, exit } from 'node:process'
 import { fileServer } from './file-server.ts'
-import { ownPaths } from './own-places.ts'
+import { ownPaths } from './own-paths.ts'
 
 /** The server ends if no node has come by then, in ms. */
 const ALONE_MS = 60_000

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import { FileBin } from './bin.ts'
-import { ownPaths } from './own-places.ts'
+import { ownPaths } from './own-paths.ts'
 import { readPath, writePath } from './path-text.ts'
 import { about } from './problems.ts'
 import { Relocations } from './relocation.ts'

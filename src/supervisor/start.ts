@@ -1,7 +1,7 @@
 import type { Config } from '../config.ts'
 import { CGROUPS_FIX, configuredLimits } from '../config/configured-limits.ts'
 import { expiryWarning } from '../gateway/certificate-pair.ts'
-import { ownCgroupPaths, unenforcedLimits } from '../launcher/plugins/local/cgroup-places.ts'
+import { ownCgroupPaths, unenforcedLimits } from '../launcher/plugins/local/cgroup-paths.ts'
 import { unenforcedSentence } from '../launcher/unenforced-limits.ts'
 import { formatAddress } from './address.ts'
 import { writeInstance } from './instance-file.ts'

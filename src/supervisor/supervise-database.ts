@@ -1,5 +1,5 @@
 import { builtInPostgres } from './built-in-postgres.ts'
-import { PostgresSupervisor } from './postgres-keeper.ts'
+import { PostgresSupervisor } from './postgres-supervisor.ts'
 import type { StartContext, Stops } from './start-context.ts'
 
 /**

@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core'
 import type { NodeJson, NodeSessionJson } from '../../src/api/nodes/node-json.ts'
 import { AtelierError, type ErrorCode } from '../../src/errors.ts'
-import { errorResponse } from '../../src/gateway/proxy/error-answers.ts'
+import { errorResponse } from '../../src/gateway/proxy/error-responses.ts'
 import { SESSION_STATES } from '../../src/sessions/session.ts'
 import { IDE_NAMES } from '../../src/config/ide-names.ts'
 import type { SessionView } from '../../src/web/api/session-view.ts'

@@ -7,7 +7,7 @@ import {
   type UserUse,
 } from '../../database/history/history-entry.ts'
 import { JOB_KINDS } from '../../jobs/workbench-job.ts'
-import { numberOrNull, textOrNull, time } from '../answer-fields.ts'
+import { numberOrNull, textOrNull, time } from '../response-fields.ts'
 import { ideName } from '../sessions/ide-name.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 

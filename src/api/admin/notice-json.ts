@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { SEVERITIES, type Notice } from '../../notices/notice.ts'
-import { time } from '../answer-fields.ts'
+import { time } from '../response-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 
 const moment = z.iso.datetime({ offset: true }).transform((text) => new Date(text))

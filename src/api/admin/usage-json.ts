@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { shownFigures, USAGE_KEYS } from '../../database/history/usage-report.ts'
 import { visibleText } from '../../log/visible-text.ts'
-import { textOrNull } from '../answer-fields.ts'
+import { textOrNull } from '../response-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { csvLine } from './history-csv.ts'
 

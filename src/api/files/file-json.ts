@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { PATH_PATTERN } from '../../files/path-text.ts'
-import { textOrNull, time } from '../answer-fields.ts'
+import { textOrNull, time } from '../response-fields.ts'
 
 export const filePath = z
   .string()

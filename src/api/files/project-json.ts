@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { textOrNull, time } from '../answer-fields.ts'
+import { textOrNull, time } from '../response-fields.ts'
 import { PROJECT_KINDS, type Project, type UnsavedNotebook } from '../projects/project.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 

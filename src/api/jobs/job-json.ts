@@ -7,7 +7,7 @@ import {
   type WorkbenchJob,
 } from '../../jobs/workbench-job.ts'
 import type { Maintenance } from '../../nodes/maintenance/maintenance.ts'
-import { numberOrNull, textList, textOrNull, time } from '../answer-fields.ts'
+import { numberOrNull, textList, textOrNull, time } from '../response-fields.ts'
 import { deadlineResponse, deadlineJson } from '../sessions/session-json.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { Jobs } from '../../jobs/jobs.ts'
 import type { JobTexts } from '../../jobs/requests/submitted-text.ts'
-import { textOrNull } from '../answer-fields.ts'
+import { textOrNull } from '../response-fields.ts'
 import type { Api } from '../api.ts'
 
 const getJobText = {

@@ -2,7 +2,7 @@ import { bodyParser } from '@koa/bodyparser'
 import { z } from 'zod'
 import type { Jobs, SubmittedJob } from '../../jobs/jobs.ts'
 import { isFinalJob, JOB_STATES, type WorkbenchJob } from '../../jobs/workbench-job.ts'
-import { pageResponse } from '../answer-fields.ts'
+import { pageResponse } from '../response-fields.ts'
 import type { Api } from '../api.ts'
 import { unreadableBody } from '../middleware.ts'
 import {

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { MISSED_RULES, OVERLAP_RULES, type Schedule } from '../../jobs/schedules/schedule.ts'
-import { optionalText, textOrNull, time } from '../answer-fields.ts'
+import { optionalText, textOrNull, time } from '../response-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { iso, jobResponse } from './job-json.ts'
 import { plainName } from '../../jobs/requests/job-variables.ts'

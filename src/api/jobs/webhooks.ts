@@ -4,7 +4,7 @@ import { DELIVERY_STATES, type Delivery } from '../../deliveries/delivery.ts'
 import type { DeliveryStore } from '../../deliveries/webhooks/delivery-store.ts'
 import { shownSecret } from '../../deliveries/webhooks/signature.ts'
 import type { WebhookSecrets } from '../../deliveries/webhooks/webhook-secrets.ts'
-import { textOrNull, time } from '../answer-fields.ts'
+import { textOrNull, time } from '../response-fields.ts'
 import type { Api } from '../api.ts'
 
 export interface WebhookDeps {

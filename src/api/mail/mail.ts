@@ -3,7 +3,7 @@ import type { LiveConfig } from '../../config/live-config.ts'
 import { DELIVERY_STATES } from '../../deliveries/delivery.ts'
 import { addressOf } from '../../deliveries/mail/addresses.ts'
 import { type MailStore, WARNING_KINDS } from '../../deliveries/mail/mail.ts'
-import { textList, textOrNull, time } from '../answer-fields.ts'
+import { textList, textOrNull, time } from '../response-fields.ts'
 import type { Api } from '../api.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 

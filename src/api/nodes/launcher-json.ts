@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { JOB_STATUSES, type Job } from '../../launcher/service/job.ts'
-import { numberOrNull, optionalText, textList, textOrNull } from '../answer-fields.ts'
+import { numberOrNull, optionalText, textList, textOrNull } from '../response-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 
 /** A Launcher job in the API: its identity and state, without the submitted request. */

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { APP_ICONS, appField, type AppTable } from '../../config/tables/apps-table.ts'
 import { titleOfApp } from '../../ides/apps/chosen-app.ts'
-import { textList } from '../answer-fields.ts'
+import { textList } from '../response-fields.ts'
 
 const least = z.number().nullable()
 

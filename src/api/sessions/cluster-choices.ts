@@ -14,7 +14,7 @@ import type { GpuPool } from '../../sessions/gpu-pool.ts'
 import type { Profiles } from '../../sessions/grants.ts'
 import type { Limits } from '../../sessions/limits.ts'
 import { LOCAL_CLUSTER } from '../../launcher/service/service.ts'
-import { numberOrNull, optionalText } from '../answer-fields.ts'
+import { numberOrNull, optionalText } from '../response-fields.ts'
 import type { Api } from '../api.ts'
 
 const amount = (what: string) =>

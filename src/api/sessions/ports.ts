@@ -13,7 +13,7 @@ import { type AppSharing, sharedAppsOf } from '../../sessions/web-apps/app-shari
 import { isFinal, type Session, type SharedApp } from '../../sessions/session.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { WebAppPorts } from '../../sessions/web-apps/web-app-ports.ts'
-import { textOrNull } from '../answer-fields.ts'
+import { textOrNull } from '../response-fields.ts'
 import type { Api } from '../api.ts'
 
 export interface PortDeps {

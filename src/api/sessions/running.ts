@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { SessionJobs } from '../../sessions/session-jobs.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { Usage } from '../../sessions/usage.ts'
-import { textList } from '../answer-fields.ts'
+import { textList } from '../response-fields.ts'
 import type { Api } from '../api.ts'
 
 export interface RunningDeps {

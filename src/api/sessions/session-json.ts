@@ -6,7 +6,7 @@ import { keptSentence, resumedSentence, willResume } from '../../sessions/mainte
 import type { Precondition } from '../../sessions/sessions.ts'
 import type { SessionReport } from '../../sessions/session-reports.ts'
 import { isFinal, type Session, SESSION_DESIRES, SESSION_STATES } from '../../sessions/session.ts'
-import { numberOrNull, optionalText, textOrNull, time, trueOrMissing } from '../answer-fields.ts'
+import { numberOrNull, optionalText, textOrNull, time, trueOrMissing } from '../response-fields.ts'
 import { ideName } from './ide-name.ts'
 import { titleOfApp } from '../../ides/apps/chosen-app.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'

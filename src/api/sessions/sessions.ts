@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import { z } from 'zod'
-import { pageResponse } from '../answer-fields.ts'
+import { pageResponse } from '../response-fields.ts'
 import { SESSION_SORTS, sessionPage } from './session-page.ts'
 import { isFinal, type Session, SESSION_STATES } from '../../sessions/session.ts'
 import { ideName } from './ide-name.ts'

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { ROLES } from '../../auth/account-access.ts'
 import { RIGHTS } from '../../config/tables/roles-table.ts'
-import { textList, time, trueOrMissing } from '../answer-fields.ts'
+import { textList, time, trueOrMissing } from '../response-fields.ts'
 import { waysResponse } from './sign-in-ways.ts'
 
 export const meResponse = z.object({

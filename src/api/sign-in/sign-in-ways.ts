@@ -3,7 +3,7 @@ import { z } from 'zod'
 import type { Arrival, Arrivals } from '../../auth/arrivals.ts'
 import { SIGN_IN_METHODS } from '../../config/tables/auth-table.ts'
 import type { Log } from '../../log.ts'
-import { textOrNull } from '../answer-fields.ts'
+import { textOrNull } from '../response-fields.ts'
 
 export const waysResponse = z
   .object({

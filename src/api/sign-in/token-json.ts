@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { type ApiToken, SCOPE_HELP, SCOPES } from '../../auth/api-token.ts'
-import { time } from '../answer-fields.ts'
+import { time } from '../response-fields.ts'
 import { lineOfText } from '../request-fields.ts'
 
 const scopes = z.array(z.enum(SCOPES)).min(1).describe(SCOPE_HELP)

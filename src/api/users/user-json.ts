@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { ROLES } from '../../auth/account-access.ts'
 import type { UserAdmission } from '../../auth/users/user-access.ts'
 import { isFormerName, NO_ACCOUNT, OBSTACLES, type User } from '../../auth/users/user.ts'
-import { optionalText, textOrNull, time } from '../answer-fields.ts'
+import { optionalText, textOrNull, time } from '../response-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { tokenResponse } from '../sign-in/token-json.ts'
 

@@ -7,7 +7,7 @@ import { kubernetesPlugin } from '../plugins/kubernetes-plugin.ts'
 import { pluginCheckCommand } from './plugin-check-command.ts'
 import { UNIT_CGROUP_FILE, withPluginFlags, type PluginFlags } from '../plugins/plugin-flags.ts'
 import { toLogin, withLoginFlags, type LoginFlags } from '../plugins/login-flags.ts'
-import { pluginDeps } from '../plugins/plugin-parts.ts'
+import { pluginDeps } from '../plugins/plugin-deps.ts'
 
 export function pluginCommand(context: CliContext): Command {
   const local = describe(withLoginFlags(withPluginFlags(new Command('local'))), {

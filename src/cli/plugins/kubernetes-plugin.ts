@@ -2,7 +2,7 @@ import { Command } from 'commander'
 import type { CliContext } from '../context.ts'
 import { describe } from '../describe.ts'
 import { type PluginFlags, withPluginFlags } from './plugin-flags.ts'
-import { pluginDeps } from './plugin-parts.ts'
+import { pluginDeps } from './plugin-deps.ts'
 
 export function kubernetesPlugin(context: CliContext): Command {
   return describe(withPluginFlags(new Command('kubernetes')), {

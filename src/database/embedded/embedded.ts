@@ -4,7 +4,7 @@ import { isRoot, type ServerAccount } from './server-account.ts'
 import { DATABASE_NAME, initializeData, keptPassword } from './initdb.ts'
 import { findNativeTree, type NativeTree } from './native-tree.ts'
 import { awaitOrphans, runningPostmaster } from './postmaster.ts'
-import { awaitServer, connectionUrl, type LocalConnection } from './server-answer.ts'
+import { awaitServer, connectionUrl, type LocalConnection } from './await-server.ts'
 import { serverCommand } from './server-command.ts'
 import {
   dataVersion,

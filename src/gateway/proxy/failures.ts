@@ -4,7 +4,7 @@ import type { Log } from '../../log.ts'
 import { refusalHeader, type SealedHops } from '../../nodes/peers/sealed-hops.ts'
 import { appUnreachable } from '../../sessions/web-apps/session-ports.ts'
 import { tryOr } from '../../system/fallbacks.ts'
-import { sendError } from './error-answers.ts'
+import { sendError } from './error-responses.ts'
 import type { Target } from './target.ts'
 
 /** A misconfigured load balancer affects every WebSocket, so log it only once per interval. */

@@ -3,7 +3,7 @@ import { type IncomingMessage, METHODS, type Server, type ServerResponse } from 
 import { AtelierError, systemCode } from '../../errors.ts'
 import type { Client } from '../../nodes/peers/sealed-hops.ts'
 import { hasBody, markForwarded } from '../http-server.ts'
-import { redirectResponse, sendResponse } from './error-answers.ts'
+import { redirectResponse, sendResponse } from './error-responses.ts'
 import { abortIfUnreachable, Exchange, repeatableBody } from './exchange.ts'
 import type { Failures } from './failures.ts'
 import {

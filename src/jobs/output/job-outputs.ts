@@ -7,8 +7,8 @@ import { type HeldLock, tryLock } from '../../system/process-lock.ts'
 import type { JobBatch } from '../batch/job-batch.ts'
 import { lastErrorLine } from './last-error-line.ts'
 import type { OutputFiles } from './output-files.ts'
-import { OutputCollector } from './output-keeper.ts'
-import { UsageCollector } from './usage-keeper.ts'
+import { OutputCollector } from './output-collector.ts'
+import { UsageCollector } from './usage-collector.ts'
 import type { UsageTotals } from './usage-writer.ts'
 
 const AGAIN_MS = 500

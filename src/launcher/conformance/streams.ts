@@ -1,6 +1,6 @@
 import { REQUEST } from '../service/protocol.ts'
 import type { z } from 'zod'
-import { outputResponse, statusResponse, usageResponse } from './answers.ts'
+import { outputResponse, statusResponse, usageResponse } from './responses.ts'
 import type { Conversation } from './conversation.ts'
 import type { Jobs } from './jobs.ts'
 import { parseResponse, type Message, type ConformanceRequest } from './message.ts'

@@ -4,7 +4,7 @@ import type { LauncherClient } from '../../launcher/service/client.ts'
 import type { Semaphore } from '../../launcher/service/semaphore.ts'
 import type { Log } from '../../log.ts'
 import type { Database } from '../../database/connect.ts'
-import type { DoctorPeers } from './peers/asked-peers.ts'
+import type { DoctorPeers } from './peers/doctor-peers.ts'
 import type { Browser } from './sessions/browser.ts'
 
 export interface DoctorOptions {

@@ -10,7 +10,7 @@ import { findInstance } from '../../supervisor/instance-file.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import type { DoctorContext, DoctorOptions, Life } from './doctor-context.ts'
 import { CheckSkipped, once } from './check-skipped.ts'
-import { DoctorPeers } from './peers/asked-peers.ts'
+import { DoctorPeers } from './peers/doctor-peers.ts'
 import { signedIn } from './sessions/signed-in.ts'
 
 const ANSWER_MS = 5000

@@ -3,7 +3,7 @@
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import type { TeamWork } from '../../launcher/service/team-folders.ts'
-import { exists } from './keeper.ts'
+import { exists } from './folder-owner.ts'
 
 type Request = Pick<TeamWork, 'directory' | 'name' | 'requester'>
 

@@ -4,7 +4,7 @@ import { dirname } from 'node:path'
 import { writtenFiles } from '../../system/linux/written-files.ts'
 import { PIN, pinnedPath } from '../../system/files/pinned.ts'
 import type { Acl } from './acl.ts'
-import { attributes, exists, type FolderOwner } from './keeper.ts'
+import { attributes, exists, type FolderOwner } from './folder-owner.ts'
 import type { TreeEntry } from './walk-tree.ts'
 
 /** Copies standard input to standard output, with a hole for each block of zeros. */

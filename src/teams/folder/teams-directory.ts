@@ -5,7 +5,7 @@ import { systemCode } from '../../errors.ts'
 import type { TeamWork } from '../../launcher/service/team-folders.ts'
 import { TEAMS_MARKER } from '../team.ts'
 import { type AclKind, aclKindOf, buildAcl } from './acl.ts'
-import { attributes, exists, type FolderOwner } from './keeper.ts'
+import { attributes, exists, type FolderOwner } from './folder-owner.ts'
 
 /** Gives the keeper a directory that is missing, or empty and root's. Where that fails, `openDirectory` has the advice. */
 export function prepareDirectory({ directory, keeper }: TeamWork): void {

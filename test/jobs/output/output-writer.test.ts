@@ -8,7 +8,7 @@ import { OutputWriter } from '../../../src/jobs/output/output-writer.ts'
 import { readLines } from '../../../src/jobs/output/read-lines.ts'
 import { visibleLine } from '../../../src/jobs/output/redrawn-line.ts'
 import { STREAM_RECORD, toBytes } from '../../../src/jobs/output/records.ts'
-import { SkipStored, TextPieces } from '../../../src/jobs/output/output-keeper.ts'
+import { SkipStored, TextPieces } from '../../../src/jobs/output/output-collector.ts'
 import type { JobOutput } from '../../../src/launcher/service/job.ts'
 import {
   anyPrinted,

@@ -2,7 +2,7 @@ import t from 'tap'
 import { decodeText, detectEncoding } from '../../../src/web/files/view/text/decode-text.ts'
 import type { Encoding } from '../../../src/web/files/view/text/encodings.ts'
 import { highlight } from '../../../src/web/files/view/text/highlight.ts'
-import { chooseView } from '../../../src/web/files/view/view-of.ts'
+import { chooseView } from '../../../src/web/files/view/choose-view.ts'
 
 function whole(...parts: readonly (string | number)[]) {
   const bytes = parts.map((part) => Buffer.from(typeof part === 'string' ? part : [part]))

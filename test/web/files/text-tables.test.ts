@@ -4,7 +4,7 @@ import { guessSeparator } from '../../../src/web/files/view/table/guess-separato
 import { parseTable } from '../../../src/web/files/view/table/parse-table.ts'
 import { shownPart } from '../../../src/web/files/view/table/table.ts'
 import { decodeText, detectEncoding } from '../../../src/web/files/view/text/decode-text.ts'
-import { extensionOf } from '../../../src/web/files/view/view-of.ts'
+import { extensionOf } from '../../../src/web/files/view/choose-view.ts'
 import { fc } from '../../fixtures/properties.ts'
 
 function read(text: string, { extension = 'csv', isWhole = true } = {}) {

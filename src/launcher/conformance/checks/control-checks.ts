@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { PLUGIN_ERROR } from '../../service/plugin-error.ts'
 import { REQUEST } from '../../service/protocol.ts'
-import { controlResponse } from '../answers.ts'
+import { controlResponse } from '../responses.ts'
 import type { Check } from '../check.ts'
 import { LONG } from '../jobs.ts'
 import { parseResponse, errorIn, expectError } from '../message.ts'

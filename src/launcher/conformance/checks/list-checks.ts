@@ -1,6 +1,6 @@
 import { PLUGIN_ERROR } from '../../service/plugin-error.ts'
 import { REQUEST } from '../../service/protocol.ts'
-import { jobsResponse, someFieldsResponse } from '../answers.ts'
+import { jobsResponse, someFieldsResponse } from '../responses.ts'
 import type { Check, CheckDeps } from '../check.ts'
 import { parseResponse, expectError } from '../message.ts'
 import { expect } from '../verdict.ts'

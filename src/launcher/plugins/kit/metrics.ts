@@ -1,7 +1,7 @@
 import { memoryUsage } from 'node:process'
 import type { Log } from '../../../log.ts'
 import { LATENCY_BUCKETS, RESPONSE } from '../../service/protocol.ts'
-import type { ResponseWriter } from './answers.ts'
+import type { ResponseWriter } from './responses.ts'
 
 /** Durations, counted in the buckets of the protocol. */
 interface LatencySample {

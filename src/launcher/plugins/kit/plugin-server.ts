@@ -17,10 +17,10 @@ import {
   type SubmittedJob,
 } from '../../service/plugin-requests.ts'
 import { API_VERSION, RELOAD_ERROR, REQUEST, RESPONSE } from '../../service/protocol.ts'
-import { type PluginResponse, ResponseWriter, jobsResponse, StatusStream } from './answers.ts'
+import { type PluginResponse, ResponseWriter, jobsResponse, StatusStream } from './responses.ts'
 import { type JobRecord, userOf, type JobRequest } from './job-record.ts'
 import { Metrics } from './metrics.ts'
-import { type OutputSource, OutputStreams } from './output-answer.ts'
+import { type OutputSource, OutputStreams } from './output-response.ts'
 import { type UsageMeter, UsageStreams } from './usage-streams.ts'
 
 /** How a plugin talks to its Launcher. */

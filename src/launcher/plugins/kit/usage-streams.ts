@@ -1,6 +1,6 @@
 import type { RequestOf } from '../../service/plugin-requests.ts'
 import { RESPONSE } from '../../service/protocol.ts'
-import { type ResponseWriter, Subscribers } from './answers.ts'
+import { type ResponseWriter, Subscribers } from './responses.ts'
 import { type JobRecord, requireRunning } from './job-record.ts'
 
 type Job = Pick<JobRecord, 'id' | 'user'>

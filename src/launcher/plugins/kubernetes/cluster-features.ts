@@ -1,6 +1,6 @@
 import type { ClusterOffers } from '../../cluster-offers.ts'
 import { RESPONSE } from '../../service/protocol.ts'
-import type { PluginResponse } from '../kit/answers.ts'
+import type { PluginResponse } from '../kit/responses.ts'
 import { ANY_IMAGE, GPU_LIMIT, namedImages } from './choices.ts'
 import { offeredGpus } from './gpus.ts'
 import type { KubernetesConfig, PodSettings } from './plugin-config.ts'

@@ -2,7 +2,7 @@ import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { tryOr } from '../../../system/fallbacks.ts'
 import { cgroupsIn, moveInto, pidsIn, readOr, removeCgroup } from './cgroup-files.ts'
-import { type CgroupPaths, OWN_LEAF } from './cgroup-places.ts'
+import { type CgroupPaths, OWN_LEAF } from './cgroup-paths.ts'
 import { type Limits, NO_LIMITS } from '../kit/job-record.ts'
 
 /** The share of its memory limit that a cgroup has used when a request for several pages fails. */

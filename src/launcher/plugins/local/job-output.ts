@@ -12,7 +12,7 @@ import {
   type OutputSource,
   type OutputType,
   outputTypes,
-} from '../kit/output-answer.ts'
+} from '../kit/output-response.ts'
 
 /** The time between two checks for new output, in ms. */
 const CHECK_EVERY = 100

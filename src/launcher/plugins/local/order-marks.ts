@@ -1,6 +1,6 @@
 import { open } from 'node:fs/promises'
 import { ignoring } from '../../../errors.ts'
-import type { OutputType } from '../kit/output-answer.ts'
+import type { OutputType } from '../kit/output-response.ts'
 import { readAt } from './job-files.ts'
 
 /** The number of bytes per read. */

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Log } from '../../../log.ts'
 import { sendSignal } from '../../../system/send-signal.ts'
 import { cgroupsIn, moveInto, pidsIn, readOr, removeCgroup, tryWrite } from './cgroup-files.ts'
-import { MOUNTS, OWN_CGROUPS, type TrackingCgroup, unitCgroupPaths } from './cgroup-places.ts'
+import { MOUNTS, OWN_CGROUPS, type TrackingCgroup, unitCgroupPaths } from './cgroup-paths.ts'
 import { cpuSecondsIn, type JobCgroups } from './job-cgroups.ts'
 import type { JobDirectory } from './job-directory.ts'
 import {

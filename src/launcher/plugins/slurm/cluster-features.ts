@@ -1,7 +1,7 @@
 import type { Account } from '../../../system/accounts/accounts.ts'
 import type { ClusterOffers } from '../../cluster-offers.ts'
 import { RESPONSE } from '../../service/protocol.ts'
-import type { PluginResponse } from '../kit/answers.ts'
+import type { PluginResponse } from '../kit/responses.ts'
 import type { JobAccounts } from '../kit/job-accounts.ts'
 import { type Choices, GPU_COUNT, SETTINGS } from './choices.ts'
 import type { SlurmCommands } from './commands.ts'

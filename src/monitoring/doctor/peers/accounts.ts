@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { findAccount } from '../../../system/accounts/accounts.ts'
 import { failed, ok, skipped, type Check } from '../check.ts'
-import type { DoctorPeers } from './asked-peers.ts'
+import type { DoctorPeers } from './doctor-peers.ts'
 
 const accountBody = z.object({ account: z.object({ uid: z.int() }).nullable() })
 

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { failed, ok, skipped, type Check, type Finding } from '../check.ts'
-import { listed, type DoctorPeers } from './asked-peers.ts'
+import { listed, type DoctorPeers } from './doctor-peers.ts'
 
 const POLL_MS = 1000
 /** Members that cannot hear each other try again within two gossip rounds of 5 s. */

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { Reach } from '../../../nodes/peers/peer-client.ts'
 import { failed, ok, skipped, type Check } from '../check.ts'
-import { listed } from './asked-peers.ts'
+import { listed } from './doctor-peers.ts'
 
 const reachBody = z.object({ reached: z.boolean(), code: z.string().nullable() })
 

@@ -3,7 +3,7 @@ import type { NodeRow } from '../../../nodes/cluster-node.ts'
 import { healthOf } from '../../../nodes/health/node-health.ts'
 import { ownCommand } from '../../../system/own-command.ts'
 import { failed, ok, skipped, warning, type Check, type Finding } from '../check.ts'
-import { listed } from './asked-peers.ts'
+import { listed } from './doctor-peers.ts'
 
 /** Reports the running nodes that take no new work, or that come last because their starts fail. */
 export const nodeHealth: Check = {

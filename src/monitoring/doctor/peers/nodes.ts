@@ -3,7 +3,7 @@ import { formatCount } from '../../../system/formats/format-count.ts'
 import { formatTime } from '../../../system/formats/format-time.ts'
 import { ownCommand } from '../../../system/own-command.ts'
 import { failed, ok, warning, type Check, type Finding } from '../check.ts'
-import { listed } from './asked-peers.ts'
+import { listed } from './doctor-peers.ts'
 
 /** Another node that does not renew its lease. */
 export interface AbsentNode extends Pick<NodeRow, 'name' | 'renewedAt' | 'leftAt'> {

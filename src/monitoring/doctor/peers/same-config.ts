@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { fingerprints } from '../../../config/fingerprints.ts'
 import { failed, ok, warning, type Check } from '../check.ts'
-import { listed } from './asked-peers.ts'
+import { listed } from './doctor-peers.ts'
 
 const factsBody = z.object({ version: z.string(), keys: z.record(z.string(), z.string()) })
 

@@ -4,7 +4,7 @@ import { failed, ok, type Check, type Finding } from '../check.ts'
 import { accountLookedAt } from '../users/checked-account.ts'
 import { requireLocalHomes } from '../users/local-homes.ts'
 import { runScript } from '../users/run-script.ts'
-import { listed, type PeerResponse } from './asked-peers.ts'
+import { listed, type PeerResponse } from './doctor-peers.ts'
 
 const homeBody = z.object({ seen: z.string() })
 

@@ -1,7 +1,7 @@
 import { type Check, failed, type Finding, ok, skipped, warning } from '../check.ts'
 import type { DoctorContext } from '../doctor-context.ts'
 import { CheckSkipped } from '../check-skipped.ts'
-import { listed } from '../peers/asked-peers.ts'
+import { listed } from '../peers/doctor-peers.ts'
 import { examineSlurm, hasSlurm } from './slurm-clusters.ts'
 import { ProbeRefused, probeSlurm, type SlurmProbe } from './slurm-probe.ts'
 

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { clusterOffers } from '../../../launcher/cluster-offers.ts'
 import { type Check, failed, ok } from '../check.ts'
 import { CheckSkipped } from '../check-skipped.ts'
-import { listed } from '../peers/asked-peers.ts'
+import { listed } from '../peers/doctor-peers.ts'
 import { accountLookedAt } from '../users/checked-account.ts'
 import { examineSlurm, hasSlurm } from './slurm-clusters.ts'
 

@@ -7,7 +7,7 @@ import { usePageHeading } from '../../shell/page.tsx'
 import { contentAddress, downloadAddress, folderAddress, isTextPath } from '../page/addresses.ts'
 import { Placeholder } from './file-query.tsx'
 import { TextFile } from './text/text-file.tsx'
-import { extensionOf, chooseView } from './view-of.ts'
+import { extensionOf, chooseView } from './choose-view.ts'
 import styles from './view.module.css'
 
 const ParquetView = pageLater(async () => (await import('./parquet/parquet-view.tsx')).ParquetView)

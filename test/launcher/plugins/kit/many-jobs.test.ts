@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import t from 'tap'
-import { jobsResponse, Subscribers } from '../../../../src/launcher/plugins/kit/answers.ts'
+import { jobsResponse, Subscribers } from '../../../../src/launcher/plugins/kit/responses.ts'
 import type { JobRecord } from '../../../../src/launcher/plugins/kit/job-record.ts'
 import { readTcpTables } from '../../../../src/launcher/plugins/kit/processes.ts'
 import { parseListeners, readListeners } from '../../../../src/launcher/plugins/kit/served-ports.ts'

@@ -20,7 +20,7 @@ import t, { type Test } from 'tap'
 import {
   ownCgroupPaths,
   type CgroupPaths,
-} from '../../../../src/launcher/plugins/local/cgroup-places.ts'
+} from '../../../../src/launcher/plugins/local/cgroup-paths.ts'
 import { submittedJob } from '../../../../src/launcher/service/plugin-requests.ts'
 import { jobCommand, PLAIN_LOGIN } from '../../../../src/launcher/plugins/local/job-command.ts'
 import { JobDirectory } from '../../../../src/launcher/plugins/local/job-directory.ts'

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { unenforcedLimits } from '../../../../src/launcher/plugins/local/cgroup-places.ts'
+import { unenforcedLimits } from '../../../../src/launcher/plugins/local/cgroup-paths.ts'
 import { withRoomForIde } from '../../../../src/launcher/plugins/local/enforcement.ts'
 import { JobCgroups } from '../../../../src/launcher/plugins/local/job-cgroups.ts'
 import { oomScore, oomVariable } from '../../../../src/launcher/plugins/local/oom-scores.ts'

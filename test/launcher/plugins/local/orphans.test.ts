@@ -14,7 +14,7 @@ import t, { type Test } from 'tap'
 import {
   ownTrackingCgroup,
   type TrackingCgroup,
-} from '../../../../src/launcher/plugins/local/cgroup-places.ts'
+} from '../../../../src/launcher/plugins/local/cgroup-paths.ts'
 import { submittedJob } from '../../../../src/launcher/service/plugin-requests.ts'
 import { JobCgroups } from '../../../../src/launcher/plugins/local/job-cgroups.ts'
 import type { LocalJob } from '../../../../src/launcher/plugins/local/job.ts'

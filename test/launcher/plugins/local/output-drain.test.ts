@@ -10,7 +10,7 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import t, { type Test } from 'tap'
-import type { ResponseWriter } from '../../../../src/launcher/plugins/kit/answers.ts'
+import type { ResponseWriter } from '../../../../src/launcher/plugins/kit/responses.ts'
 import { readStat } from '../../../../src/launcher/plugins/kit/processes.ts'
 import { JobDirectory } from '../../../../src/launcher/plugins/local/job-directory.ts'
 import { JobCgroups } from '../../../../src/launcher/plugins/local/job-cgroups.ts'
@@ -28,7 +28,7 @@ import {
   until,
 } from '../../service/fixtures/launcher-fixture.ts'
 import { plainJobs } from './fixtures/plain-jobs.ts'
-import { OutputStreams } from '../../../../src/launcher/plugins/kit/output-answer.ts'
+import { OutputStreams } from '../../../../src/launcher/plugins/kit/output-response.ts'
 
 async function startJobs(t: Test, scratchPath: string): Promise<LocalJobs> {
   const jobs = new LocalJobs({

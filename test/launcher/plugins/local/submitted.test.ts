@@ -10,7 +10,7 @@ import {
   userOf,
   refuseUnsupported,
 } from '../../../../src/launcher/plugins/kit/job-record.ts'
-import { jobsResponse } from '../../../../src/launcher/plugins/kit/answers.ts'
+import { jobsResponse } from '../../../../src/launcher/plugins/kit/responses.ts'
 import { networkResponse } from '../../../../src/launcher/plugins/local/plugin.ts'
 import { JobCgroups } from '../../../../src/launcher/plugins/local/job-cgroups.ts'
 import { plainJobs } from './fixtures/plain-jobs.ts'

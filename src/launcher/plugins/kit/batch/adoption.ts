@@ -7,7 +7,7 @@ import type { AccountCommands } from './commands.ts'
 import { CANCELED, type FolderState } from './folder-state.ts'
 import { silentFolder } from './folders.ts'
 import { fitsKey, parseUid } from './job-id.ts'
-import { type BatchDeps, searchId } from './parts.ts'
+import { type BatchDeps, searchId } from './deps.ts'
 import { type BatchRecord, LOST, recordFields } from './record.ts'
 
 type AdoptionDeps = Pick<BatchDeps, 'system' | 'accounts' | 'folders' | 'log'> & {

@@ -4,7 +4,7 @@ import { invalidRequest, PLUGIN_ERROR, PluginError } from '../../../service/plug
 import type { Operation, Status } from '../batch-system.ts'
 import { wrongState } from '../job-record.ts'
 import { CANCELED } from './folder-state.ts'
-import { type BatchDeps, noResponseError, toPluginError } from './parts.ts'
+import { type BatchDeps, noResponseError, toPluginError } from './deps.ts'
 import { toBatchJob, type BatchRecord, LOST } from './record.ts'
 import type { JobUpdates } from './updates.ts'
 

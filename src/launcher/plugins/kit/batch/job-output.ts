@@ -9,7 +9,7 @@ import {
   type OutputSource,
   type OutputType,
   outputTypes,
-} from '../output-answer.ts'
+} from '../output-response.ts'
 import { OutputDecoder } from '../output-decoder.ts'
 import type { BatchSystem } from '../batch-system.ts'
 import type { AccountCommands } from './commands.ts'

@@ -4,7 +4,7 @@ import { type SubmittedJob, submittedJob } from '../../../service/plugin-request
 import { type ScriptOptions, Unreachable } from '../batch-system.ts'
 import { describeJob } from './adoption.ts'
 import { markOf, newAttempt, newJobId } from './job-id.ts'
-import { type BatchDeps, noResponseError, toPluginError, searchId } from './parts.ts'
+import { type BatchDeps, noResponseError, toPluginError, searchId } from './deps.ts'
 import { accountOf, type BatchRecord, LOST, newBatchRecord } from './record.ts'
 import { batchVariables, VARIABLES_FILE } from '../start/batch-script.ts'
 

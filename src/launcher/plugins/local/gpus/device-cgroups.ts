@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { errorMessage } from '../../../../errors.ts'
 import { attachDeviceFilter } from '../../../../system/linux/device-filter.ts'
 import { cgroupsIn, pidsIn, readOr, removeCgroup } from '../cgroup-files.ts'
-import { MOUNTS, OWN_CGROUPS, ownTrackingCgroup, unitCgroupPaths } from '../cgroup-places.ts'
+import { MOUNTS, OWN_CGROUPS, ownTrackingCgroup, unitCgroupPaths } from '../cgroup-paths.ts'
 import { cgroupOfScratch } from '../tracking-cgroups.ts'
 
 /**

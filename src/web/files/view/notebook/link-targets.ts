@@ -1,6 +1,6 @@
 import { tryOr } from '../../../../system/fallbacks.ts'
 import { contentAddress, viewAddress } from '../../page/addresses.ts'
-import { chooseView } from '../view-of.ts'
+import { chooseView } from '../choose-view.ts'
 
 /** The file that contains a link or a picture. */
 export interface Origin {

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react'
 import type { TextStart } from '../table/records.ts'
-import { extensionOf } from '../view-of.ts'
+import { extensionOf } from '../choose-view.ts'
 import styles from '../view.module.css'
 import { Code } from './code.tsx'
 

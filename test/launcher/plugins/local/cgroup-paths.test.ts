@@ -5,7 +5,7 @@ import t from 'tap'
 import {
   findCgroupPaths,
   unitCgroupPaths,
-} from '../../../../src/launcher/plugins/local/cgroup-places.ts'
+} from '../../../../src/launcher/plugins/local/cgroup-paths.ts'
 import { cpuSecondsIn, JobCgroups } from '../../../../src/launcher/plugins/local/job-cgroups.ts'
 import {
   LIMIT_TYPES,

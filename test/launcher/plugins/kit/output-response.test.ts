@@ -1,8 +1,8 @@
 import { PassThrough } from 'node:stream'
 import { setImmediate as turn } from 'node:timers/promises'
 import t from 'tap'
-import { ResponseWriter } from '../../../../src/launcher/plugins/kit/answers.ts'
-import { OutputResponse } from '../../../../src/launcher/plugins/kit/output-answer.ts'
+import { ResponseWriter } from '../../../../src/launcher/plugins/kit/responses.ts'
+import { OutputResponse } from '../../../../src/launcher/plugins/kit/output-response.ts'
 
 for (const [event, cause] of Object.entries<(response: OutputResponse) => void>({
   'the Launcher has caught up': (answer) => answer.acknowledge(32),

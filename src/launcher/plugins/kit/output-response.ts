@@ -1,6 +1,6 @@
 import type { RequestOf } from '../../service/plugin-requests.ts'
 import { RESPONSE } from '../../service/protocol.ts'
-import type { ResponseWriter } from './answers.ts'
+import type { ResponseWriter } from './responses.ts'
 
 export type OutputType = 'stdout' | 'stderr'
 
