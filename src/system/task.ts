@@ -63,7 +63,7 @@ export class TaskDriver {
     const running = this.#tasks.get(name)
     if (running === undefined) throw new Error(`there is no task ${name}`)
     if (this.#stopping.signal.aborted) return
-    const { pending: pending = new Set<string>() } = running
+    const { pending = new Set<string>() } = running
     const isAll = subject === undefined || pending === 'all' || pending.size >= MAX_SUBJECTS
     running.pending = isAll ? 'all' : pending.add(subject)
     if (running.active !== undefined) return

@@ -64,4 +64,7 @@ export const CLUSTER_SCENES: readonly Scene[] = (
     { name: 'start-lost', path: '/sessions/lost', heading: /server of thesis is lost/ },
     { name: 'start-unreachable', path: '/sessions/coming', heading: 'Starting JupyterLab' },
   ] satisfies readonly Scene[]
-).map((scene: Scene) => ({ ...scene, answers: { sessions: SPREAD_SESSIONS, ...scene.responses } }))
+).map((scene: Scene) => ({
+  ...scene,
+  responses: { sessions: SPREAD_SESSIONS, ...scene.responses },
+}))

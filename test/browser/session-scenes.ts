@@ -180,7 +180,7 @@ export const SESSION_SCENES: readonly Scene[] = (
       heading: 'This session does not exist or is not yours.',
     },
   ] satisfies readonly Scene[]
-).map((scene: Scene) => ({ ...scene, answers: { sessions: STATES, ...scene.responses } }))
+).map((scene: Scene) => ({ ...scene, responses: { sessions: STATES, ...scene.responses } }))
 
 /** Offers the Slurm cluster `Slurm` beside the local one, with free choice of resources. */
 async function answerClusters(page: Page): Promise<void> {

@@ -30,13 +30,16 @@ export const DECIDING_CODE: Readonly<Record<string, readonly string[]>> = {
   ),
   jobs: [
     ...inside(
-      'src/jobs/',
+      'src/jobs/reconcile/',
       'next-job-step.ts job-steps.ts job-runs.ts reconcile-jobs.ts rescue-jobs.ts submit-again-within.ts',
     ),
     'src/launcher/plugins/kit/batch/verdict.ts',
   ],
   'take-back': [
-    ...inside('src/jobs/', 'job-copy.ts job-orphans.ts orphan-job-step.ts take-back-jobs.ts'),
+    ...inside(
+      'src/jobs/take-back/',
+      'job-copy.ts job-orphans.ts orphan-job-step.ts take-back-jobs.ts',
+    ),
     'src/sessions/take-back/',
     'src/launcher/row-copies.ts',
     'src/nodes/take-over.ts',

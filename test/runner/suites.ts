@@ -22,7 +22,7 @@ export const E2E_TESTS: readonly string[] = [
   'ides/jupyter-changes.',
   'ides/protections.',
   'ides/real-ides.',
-  'jobs/job-command.',
+  'jobs/command/job-command.',
   'jobs/like-by-hand.',
   'jobs/named-environment.',
   'launcher/plugins/kit/batch-script.',

@@ -110,8 +110,8 @@ function scrapeOf(opened: OpenedNode, deps: MetricsDeps): Scrape {
   const { sessionCache, runningJobs: unfinished } = deps.work
   const { membership, nodes, lease } = joined
   const alarms = countAlarms(membership)
-  const answerTimes = new ResponseTimes()
-  servers.measureResponses(answerTimes)
+  const responseTimes = new ResponseTimes()
+  servers.measureResponses(responseTimes)
   const starts = new SessionStarts({ node, sessionCache })
   const jobs = new JobCounts({ node, unfinished })
   const data = live.config.data.directory
@@ -125,7 +125,7 @@ function scrapeOf(opened: OpenedNode, deps: MetricsDeps): Scrape {
       now: Date.now(),
     }))
     .add(TRAFFIC_METRICS, () => ({
-      answers: answerTimes.all(),
+      responses: responseTimes.all(),
       webSockets: sessionProxy.webSockets,
     }))
     .add(CLUSTER_METRICS, () => ({
