@@ -10,6 +10,7 @@ import {
   INSTALLATION_PAGES,
 } from '../../fixtures/hosts/installation.ts'
 import { until } from '../../fixtures/until.ts'
+import { checkTwoBalancers } from './two-balancers.ts'
 
 const INSTALL_A_NODE = [
   '1. What you fill in',
@@ -21,7 +22,7 @@ const INSTALL_A_NODE = [
 const FOLDER = '/srv/first'
 
 const site = await installation(t, {
-  names: [...INSTALLATION_PAGES['install-behind-load-balancer.md'], 'node-3'],
+  names: [...INSTALLATION_PAGES['install-behind-load-balancer.md'], 'node-3', 'balancer-2'],
   site: { server: 'balancer', certificate: '/etc/ssl/certs/atelier.pem' },
   packages: { [FOLDER]: await builtPackage(await dataDirectory(t)) },
   transcript: 'installation.txt',
@@ -62,6 +63,12 @@ t.test('a third node joins, and nginx updates its list of nodes', async () => {
   await until(() => !isKnown())
   await third.run('systemctl start atelier.socket atelier')
   await until(isKnown)
+})
+
+t.test('with a second balancer, an open notebook survives the failure of each', async (t) => {
+  // The page configures only the first two nodes.
+  await site.server('node-3').run('systemctl stop atelier.socket atelier')
+  await checkTwoBalancers(t, site, FOLDER)
 })
 
 t.test('the doctor reports an account with another uid on another node', async (t) => {

@@ -1,42 +1,36 @@
 import { copyFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
-import { dataDirectory } from '../../fixtures/atelier.ts'
+import type { Test } from 'tap'
 import { openBrowser } from '../../fixtures/browser.ts'
-import { builtPackage } from '../../fixtures/hosts/built-package.ts'
 import type { DebianHost } from '../../fixtures/hosts/debian-host.ts'
-import { installation, INSTALLATION_PAGES, SITE } from '../../fixtures/hosts/installation.ts'
+import { type Installation, SITE } from '../../fixtures/hosts/installation.ts'
 import { nextCell, openNotebook, run } from '../../fixtures/sessions/notebook-cells.ts'
 import { until } from '../../fixtures/until.ts'
 
-const INSTALL = 'install-behind-load-balancer.md'
-const CERTIFICATE = '/etc/ssl/certs/atelier.pem'
-const folder = '/srv/first'
+/** Adds the server balancer-2 to an installed site by the manual, and lets each balancer fail below an open notebook. */
+export async function checkTwoBalancers(
+  t: Test,
+  site: Installation,
+  folder: string,
+): Promise<void> {
+  const first = site.server('balancer')
+  const second = site.server('balancer-2')
+  const FLOATING = first.address.replace(/\d+$/, '100')
+  for (const section of ['1. What you fill in', '7. The load balancer']) {
+    await site.follow('install-behind-load-balancer.md', {
+      folder,
+      section,
+      newBalancer: second.name,
+    })
+  }
+  for (const file of ['/etc/ssl/certs/atelier.pem', '/etc/ssl/private/atelier.key']) {
+    copyFileSync(join(first.root, file), join(second.root, file))
+  }
+  await second.run('systemctl reload nginx')
+  await site.follow('two-balancers.md', { folder, values: { FLOATING } })
+  const hasAddress = async (server: DebianHost) =>
+    (await server.run(`ip address show to ${FLOATING}`)).stdout !== ''
 
-const site = await installation(t, {
-  names: [...INSTALLATION_PAGES[INSTALL], 'balancer-2'],
-  site: { server: 'balancer', certificate: CERTIFICATE },
-  packages: { [folder]: await builtPackage(await dataDirectory(t)) },
-  transcript: 'two-balancers.txt',
-})
-const first = site.server('balancer')
-const second = site.server('balancer-2')
-const FLOATING = first.address.replace(/\d+$/, '100')
-
-await site.follow(INSTALL, { folder })
-for (const section of ['1. What you fill in', '7. The load balancer']) {
-  await site.follow(INSTALL, { folder, section, newBalancer: second.name })
-}
-for (const file of [CERTIFICATE, '/etc/ssl/private/atelier.key']) {
-  copyFileSync(join(first.root, file), join(second.root, file))
-}
-await second.run('systemctl reload nginx')
-await site.follow('two-balancers.md', { folder, values: { FLOATING } })
-
-const hasAddress = async (server: DebianHost) =>
-  (await server.run(`ip address show to ${FLOATING}`)).stdout !== ''
-
-t.test('an open notebook survives the failure of each balancer', async (t) => {
   const ada = await site.ada(FLOATING)
   const { url } = await ada.start('jupyterlab')
   const { page } = await openBrowser(t, { trustsAll: true, hosts: { [SITE]: FLOATING } })
@@ -67,4 +61,4 @@ t.test('an open notebook survives the failure of each balancer', async (t) => {
   await failOver('power cut', () => active.kill(), standby)
   await active.boot()
   await failOver('no nginx', () => standby.run('systemctl stop nginx'), active)
-})
+}
