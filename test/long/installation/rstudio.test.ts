@@ -38,7 +38,7 @@ for (const part of ['dist/runtime', 'dist/src', 'package.json']) {
   await cp(join(project, part), join(place, part), { recursive: true })
 }
 await cp(process.execPath, join(place, 'node'))
-// A build of release 17db7533, as far as the installer reads it.
+// A build of release 0.1.0, as far as the installer reads it.
 await mkdir(join(ides, '.rstudio-before/r'), { recursive: true })
 await writeFile(join(ides, '.rstudio-before/installed.json'), '{"recipe":"(1)","versions":{}}')
 await symlink('r/bin/R', join(ides, '.rstudio-before/default-r'))
@@ -199,7 +199,7 @@ t.test('another account uses that R in a job and as a kernel', async (t) => {
 })
 
 t.test('compiled packages load in RStudio after updates have removed their build', async (t) => {
-  // Without the second R and with the linker flags of release 7eaffde9.
+  // Without the second R and with the linker flags of release 0.2.0.
   const first = await realpath(build)
   await execa('rm', ['-r', join(first, 'r')])
   await execa('ln', ['-sfn', 'r-4.5/bin/R', join(first, 'default-r')])
