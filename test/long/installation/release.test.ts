@@ -9,18 +9,20 @@ import { helm } from '../helm/fixtures/chart.ts'
 import { PROJECT } from '../../packages/tarball-contents.ts'
 import { LONG_PARTS } from '../../runner/long-parts.ts'
 
+const FLAKY = 'test/long/tour/tour.test.ts'
+
 /** Records in the test's own cache that all tests have passed, but one. The test cannot run them all. */
 const PRETEND = `
   import { importSource } from './test/runner/compile.js'
   import * as proofs from './test/runner/proofs.js'
   import { testProcesses, testsIn } from './test/runner/run-files.js'
-  const keep = (code, name) => proofs.keepResult(code, name, name === process.argv[1] ? undefined : {})
+  const keep = (code, name) => proofs.keepResult(code, name, name === process.argv[1] ? undefined : { name, passed: true, isFlaky: name === '${FLAKY}' })
   const { partsIn } = await importSource('test/runner/choose-parts.ts')
   for (const part of partsIn(proofs.projectFiles())) {
     const code = part.fingerprint()
     for (const { files } of testProcesses(testsIn('test/long/' + part.name))) keep(code, files.join())
   }
-  for (const { code, command } of proofs.quickProofs()) keep(code, command)`
+  for (const { code, command } of proofs.suiteProofs().flat()) keep(code, command)`
 
 const [clone, cache] = [await dataDirectory(t), await dataDirectory(t)]
 const inClone = execa({ cwd: clone, env: { ATELIER_TEST_CACHE: cache } })
@@ -45,6 +47,7 @@ t.test('without results, the release names all tests', async (t) => {
   const { exitCode, stderr } = await release()
   t.equal(exitCode, 1)
   t.match(stderr, /Run as root: npm test$/m)
+  t.match(stderr, /Run as root: npm run test:e2e$/m)
   t.match(stderr, `npm run test:long -- ${Object.keys(LONG_PARTS).join(' ')}`)
 })
 
@@ -57,7 +60,10 @@ t.test('after a change of the manual, only the tests that read it must run again
   await pretend('none')
   await inClone`sh -c ${'printf "\\nMore.\\n" | tee -a docs/reference/gloss*'}`
   await commit()
-  t.match(await release(), { exitCode: 1, stderr: /^[^\n]*\n[^\n]*npm test -- test\/docs [^\n]*$/ })
+  t.match(await release(), {
+    exitCode: 1,
+    stderr: /^.*\n.*npm test -- test\/docs .*\n.*npm run test:e2e -- test\/e2e\/.*$/,
+  })
 })
 
 t.test('a change of the code ends the results of its parts, the tour and npm test', async (t) => {
@@ -65,13 +71,18 @@ t.test('a change of the code ends the results of its parts, the tour and npm tes
   await inClone`sh -c ${'echo // More. >>src/errors.ts'}`
   t.match((await release()).stderr, 'Commit or remove your changes')
   await commit()
-  t.match(await release(), { exitCode: 1, stderr: /npm test\n.*test:long -- server tour$/ })
+  t.match(await release(), {
+    exitCode: 1,
+    stderr: /npm test\n.*test:e2e\n.*test:long -- server tour$/,
+  })
   t.notOk(existsSync(folder))
 })
 
 t.test('with all results, one folder has the files of the release', async (t) => {
   await pretend('none')
-  t.match(await release(), { exitCode: 0 })
+  const { exitCode, stdout } = await release()
+  t.equal(exitCode, 0)
+  t.equal(stdout.split('passed on the same code:\n')[1], `  ${FLAKY}`, 'it lists the flaky tests')
   const [npm, chart] = [`atelier-${version}.tgz`, `atelier-chart-${version}.tgz`]
   const deb = `atelier_${version}_${process.arch.replace('x64', 'amd64')}.deb`
   const rpm = `atelier-${version}-1.el9.${machine()}.rpm`
@@ -96,6 +107,9 @@ t.test(
     rmSync(join(cache, 'passed'), { recursive: true })
     await inClone`sh -c ${'echo // More. >>src/errors.ts'}`
     await commit()
-    t.match(await release(), { exitCode: 1, stderr: /npm test\n.*test:long -- server tour$/ })
+    t.match(await release(), {
+      exitCode: 1,
+      stderr: /npm test\n.*test:e2e\n.*test:long -- server tour$/,
+    })
   },
 )
