@@ -29,8 +29,8 @@ export const LAB_DEFECTS: Readonly<Record<keyof typeof LAB_RULES, Defect>> = {
   },
   secrets: {
     text: 'nodes store the variables of jobs in clear text',
-    correct: /this\.#encrypts = \(.*/,
-    wrong: '',
+    correct: /this\.#deps\.box\.sealVariables\((\w+\.environment)\)/,
+    wrong: '$1',
     finding: /secret.* is in the table jobs/,
   },
   leftovers: {
