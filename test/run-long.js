@@ -29,8 +29,8 @@ const { byLastChange, partsIn } = await importSource('test/runner/choose-parts.t
 const { preparationsFor } = await importSource('test/runner/preparations.ts')
 const { runParts, verdictOf } = await importSource('test/runner/run-parts.ts')
 
-/** What the longest part takes, with a second run of a failed test. */
-const MINUTES_OF_A_PART = 12
+/** What one of the slowest tests takes. With less time left, `--fill` starts no further test. */
+const MINUTES_OF_A_TEST = 12
 /** How many commits decide the order of the parts. */
 const HISTORY = 200
 
@@ -73,9 +73,9 @@ const ended = await run([...chosen])
 const left = []
 if (options.fill !== undefined) {
   const others = neededParts(parts).filter((part) => !chosen.has(part))
+  const hasTime = () => performance.now() / 60_000 + MINUTES_OF_A_TEST <= options.fill
   for (const part of byLastChange(others, commits())) {
-    const hasTime = performance.now() / 60_000 + MINUTES_OF_A_PART <= options.fill
-    if (hasTime) ended.push(...(await run([[part, testsIn(`test/long/${part.name}`)]])))
+    if (hasTime()) ended.push(...(await run([[part, testsIn(`test/long/${part.name}`)]], hasTime)))
     else left.push(part.name)
   }
 }
@@ -106,7 +106,7 @@ function chosenTests() {
 }
 
 /** Runs the tests of these parts side by side, so that no processor waits for the last test of a part. */
-async function run(testsOfParts) {
+async function run(testsOfParts, mayStart) {
   say(`\n${testsOfParts.map(([{ name }]) => name).join(', ')}`)
   setUp(testsOfParts.flatMap(([, tests]) => tests))
   const plans = testsOfParts.map(([part, tests]) => {
@@ -131,6 +131,7 @@ async function run(testsOfParts) {
             seed,
             isPatient: true,
             onEnd,
+            mayStart,
           },
         ),
       kept: (name) => keptResult(planOf(name).code, keyOf(name)),
@@ -141,7 +142,8 @@ async function run(testsOfParts) {
   return plans.map((plan) => {
     const results = all.filter(({ name }) => planOf(name) === plan)
     const seconds = results.reduce((sum, result) => sum + result.seconds, 0)
-    return { ...plan, results, seconds }
+    const processCount = processes.filter(({ name }) => planOf(name) === plan).length
+    return { ...plan, results, seconds, verdict: verdictOf(results, processCount) }
   })
 }
 
@@ -155,7 +157,7 @@ function report() {
   const row = (seconds, verdict, name) =>
     say(`${seconds.toFixed(0).padStart(5)} s  ${verdict.padEnd(13)}  ${name}`)
   say('\n   time  result         part')
-  for (const { name, results, seconds } of ended) row(seconds, verdictOf(results), name)
+  for (const { name, seconds, verdict } of ended) row(seconds, verdict, name)
   row(performance.now() / 1000, '', 'in total, with tests side by side')
   if (left.length > 0) say(`\nNo time was left for: ${left.join(', ')}`)
   const results = ended.flatMap((part) => part.results)

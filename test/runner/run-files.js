@@ -71,11 +71,12 @@ export function testProcesses(files) {
  * Runs processes, and prints a line for each. Returns their results with the counts of their tests. `onEnd` gets each at once.
  * Unless `isPatient` is set, a wait fails after a minute.
  */
-export async function runTests(processes, { atOnce, seed, isPatient, onEnd }) {
+export async function runTests(processes, { atOnce, seed, isPatient, onEnd, mayStart }) {
   const results = []
   await runProcesses(processes, {
     project: PROJECT,
     atOnce,
+    mayStart,
     secondsAtMost: isPatient ? 1800 : 600,
     environment: {
       ATELIER_TEST_SEED: seed,

@@ -71,6 +71,13 @@ t.test('a test that fails twice fails its part, and runs again the next time', a
   t.strictSame(calls, ['prepare a', 'prepare b', 'a b', 'a', 'b', 'prepare a', 'a'])
 })
 
+t.test('a part has not passed if no time was left for some of its tests', async (t) => {
+  const outcome = { passed: 1, failed: 0, skipped: [] }
+  const result = { name: 'a', passed: true, seconds: 1, processorSeconds: 1, outcome }
+  t.equal(verdictOf([result], 3), '1 of 3 ran')
+  t.equal(verdictOf([{ ...result, passed: false }], 3), 'FAILED')
+})
+
 t.test('a run that skipped a test does not count as passed the next time', async (t) => {
   const { run, calls } = part({ a: ['skips', 'passes'] })
   t.strictSame([await run(), await run()], ['passed', 'passed'])

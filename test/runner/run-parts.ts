@@ -61,10 +61,11 @@ export async function runParts(
   return [...results.values()]
 }
 
-/** Returns the result of a part in a few words. */
-export function verdictOf(results: readonly Result[]): string {
+/** Returns the result of a part in a few words. `processCount` includes the processes for which no time was left. */
+export function verdictOf(results: readonly Result[], processCount = results.length): string {
   if (results.length === 0) return 'skipped'
   if (results.some(({ passed }) => !passed)) return 'FAILED'
+  if (results.length < processCount) return `${results.length} of ${processCount} ran`
   if (results.some(({ isFlaky }) => isFlaky)) return 'flaky'
   return results.every(({ isKept }) => isKept) ? 'passed before' : 'passed'
 }

@@ -8,9 +8,9 @@ const { needsOf } = await importSource('test/runner/file-needs.ts')
 
 /**
  * Runs the processes, `atOnce` of them at the same time. Calls `onEnd` with the result of each. Ends a process after
- * `secondsAtMost`, because a test may hang.
+ * `secondsAtMost`, because a test may hang. Once `mayStart` returns false, it only waits for the running ones.
  */
-export async function runProcesses(processes, { atOnce, onEnd, ...how }) {
+export async function runProcesses(processes, { atOnce, onEnd, mayStart = () => true, ...how }) {
   const waiting = new Map(processes.map((each) => [each.name, each]))
   const running = new Map()
   while (waiting.size + running.size > 0) {
@@ -22,6 +22,7 @@ export async function runProcesses(processes, { atOnce, onEnd, ...how }) {
       const result = await Promise.race(running.values())
       running.delete(result.name)
       onEnd(result)
+      if (!mayStart()) waiting.clear()
     }
   }
 }
