@@ -48,8 +48,7 @@ Atelier needs Postgres 14 or newer, on this server or on another one.
 systemd-sysusers atelier.conf || exit 1
 systemd-tmpfiles --create atelier.conf || :
 if [ "$1" = 1 ]; then
-  echo 'Atelier is installed and waits for its configuration in /etc/atelier/atelier.toml, which must name a database.'
-  echo 'To start Atelier afterwards, run: systemctl enable --now atelier-launcher.service atelier.socket atelier.service'
+  echo 'Atelier is installed and waits for its configuration. To set up this server, run: atelier setup'
 fi
 
 # Only now has rpm removed the files of the old version.

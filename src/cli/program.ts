@@ -21,6 +21,7 @@ import { pamCommand } from './commands/pam-command.ts'
 import { pluginCommand } from './commands/plugin-command.ts'
 import { scheduleCommand } from './commands/schedule-command.ts'
 import { sessionCommand } from './commands/session-command.ts'
+import { setupCommand } from './commands/setup-command.ts'
 import { signInCommand } from './commands/sign-in-command.ts'
 import { startCommand } from './commands/start-command.ts'
 import { teamCommand } from './commands/team-command.ts'
@@ -43,6 +44,8 @@ Terms:
   Launcher  the service that starts and controls sessions and jobs
 
 First steps:
+  $ atelier setup
+      As root on a server with the package: sets it up for all its users.
   $ atelier start
       Runs everything and prints a link that signs you in.
   $ atelier session start jupyterlab
@@ -68,6 +71,7 @@ export function atelierProgram(context: CliContext): Command {
     .addHelpText('after', WORDS)
   const commands = [
     startCommand(context),
+    setupCommand(context),
     sessionCommand(context),
     jobCommand(context),
     scheduleCommand(context),

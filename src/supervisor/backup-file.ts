@@ -18,6 +18,8 @@ const header = z.object({
   /** The migrations that the database had. */
   migrations: z.array(z.string()).readonly(),
   clusterKey: z.string(),
+  /** The configuration with its secrets, if "atelier setup" has made the server. */
+  site: z.unknown().optional(),
 })
 const part = z.object({ table: z.string(), rows: z.array(z.string()) })
 const end = z.object({ end: z.literal(true), rows: z.int() })

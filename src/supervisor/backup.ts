@@ -1,4 +1,4 @@
-import { stat } from 'node:fs/promises'
+import { readdir, rm, stat } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { dataPaths, type Config } from '../config.ts'
 import type { Log } from '../log.ts'
@@ -8,6 +8,8 @@ import { recordCommand } from '../database/stores/audit/audit-store.ts'
 import { writeBackup } from './backup-file.ts'
 import { readKeyText } from './cluster-key-file.ts'
 import { withOwnDatabase } from './own-database.ts'
+
+const DATED_NAME = /^atelier-\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d-\d{3}Z\.backup\.gz$/
 
 export interface BackupContext {
   readonly config: Config
@@ -28,7 +30,11 @@ export interface BackupReport {
  * Backs up the database and the cluster key to a new file, or to a directory, where the file gets a name with the time.
  * Atelier may be running. Throws an Error with a message for the user.
  */
-export async function backUp(context: BackupContext, target: string): Promise<BackupReport> {
+export async function backUp(
+  context: BackupContext,
+  target: string,
+  site?: unknown,
+): Promise<BackupReport> {
   const { config, version } = context
   const clusterKey = await readKeyText(config)
   if (clusterKey === undefined) {
@@ -40,7 +46,7 @@ export async function backUp(context: BackupContext, target: string): Promise<Ba
   const file = await newFile(target, madeAt)
   return withOwnDatabase({ ...context, applicationName: 'atelier backup' }, async (database) => {
     const migrations = await appliedMigrations(database)
-    const about = { atelier: version, madeAt, migrations, clusterKey }
+    const about = { atelier: version, madeAt, migrations, clusterKey, site }
     const rows = await writeBackup(
       file,
       { format: 'atelier-backup', formatVersion: 1, ...about },
@@ -49,6 +55,20 @@ export async function backUp(context: BackupContext, target: string): Promise<Ba
     await recordCommand(database, { action: 'admin.command', details: { command: 'backup', file } })
     return { file, rows, bytes: (await stat(file)).size, madeAt }
   })
+}
+
+/** Deletes all but the newest `count` backups of a directory, and returns their paths. Files with other names stay. */
+export async function removeOldBackups(
+  directory: string,
+  count: number,
+): Promise<readonly string[]> {
+  const names = (await readdir(directory)).filter((name) => DATED_NAME.test(name))
+  const old = names
+    .toSorted()
+    .slice(0, -count)
+    .map((name) => join(directory, name))
+  for (const file of old) await rm(file)
+  return old
 }
 
 async function newFile(target: string, madeAt: string): Promise<string> {

@@ -5,6 +5,7 @@ import { calledBy, leaves } from './fixtures/called-by.ts'
 import { run, testContext } from './fixtures/run.ts'
 
 const PRINTS_NO_ANSWER = [
+  'atelier setup',
   'atelier ssh',
   'atelier ssh-config',
   'atelier login',

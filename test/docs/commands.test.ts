@@ -1,10 +1,14 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
+import { describeSteps } from '../../src/setup/describe-plan.ts'
+import { Machine } from '../setup/fixtures/planning.ts'
 import { commandLines } from './fixtures/command-lines.ts'
 import { blocksOf, codeOf, ROOT, userPages } from './fixtures/pages.ts'
 
 const SHELL = ['sh', 'bash']
+/** The files and commands of "atelier setup" on a fresh server. */
+const BY_SETUP = describeSteps(new Machine().plan().steps)
 
 /** All commands on the pages, in code blocks and in sentences. */
 const shown = userPages().flatMap(({ file, text }) => [
@@ -43,7 +47,7 @@ t.test('each systemd unit on the pages exists', (t) => {
   t.ok(units.length > 20)
   for (const { file, unit } of units) {
     const isOurs = ['systemd', 'nginx'].some((folder) => existsSync(join(ROOT, folder, unit)))
-    t.ok(isOurs || isMade(file, unit), `${file}: ${unit}`)
+    t.ok(isOurs || isMade(file, unit) || BY_SETUP.includes(`/${unit}`), `${file}: ${unit}`)
   }
   t.end()
 })

@@ -48,7 +48,9 @@ function isKeyLike(code: string): boolean {
   const [table = '', ...rest] = partsOf(code)
   const isOurs = keys.some((key) => key.table.split('.')[0] === table)
   return (
-    isOurs && rest.length > 0 && !/[\s/]|\.(?:conf|pem|pub|key|log|sock|md|ts|yaml)$/.test(code)
+    isOurs &&
+    rest.length > 0 &&
+    !/[\s/]|\.(?:atelier|conf|pem|pub|key|log|sock|md|ts|yaml)$/.test(code)
   )
 }
 
@@ -77,7 +79,7 @@ function configurationsOf({ text }: Page): readonly string[] {
     ]),
   )
   const written = shell
-    .flatMap((block) => [...block.matchAll(/atelier\.toml <<'?EOF'?\n(.*?)^EOF$/gms)])
+    .flatMap((block) => [...block.matchAll(/\.toml <<'?EOF'?\n(.*?)^EOF$/gms)])
     .map(([, file = '']) =>
       file.replaceAll(/\$([A-Z_0-9]+)/g, (_, name: string) => values.get(name) ?? ''),
     )

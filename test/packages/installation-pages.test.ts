@@ -16,7 +16,7 @@ const OPERATION_PAGES = {
 for (const [page, servers] of Object.entries({ ...INSTALLATION_PAGES, ...OPERATION_PAGES })) {
   t.test(`${page}: each block names its servers and is a valid shell script`, async (t) => {
     const steps = stepsOf(pageNamed(page))
-    t.ok(steps.length > (page in INSTALLATION_PAGES ? 5 : 2))
+    t.ok(steps.length > 2)
     t.same(
       new Set(steps.flatMap((step) => step.servers)),
       new Set(servers),

@@ -83,6 +83,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/server/unit': ['systemd'],
   'long/services/tls': ['network'],
   'long/sessions/vscode-extensions': ['accounts'],
+  'long/setup/': ['systemd', 'network'],
   'long/sign-in/end-of-term': ['accounts'],
   'long/sign-in/first-accounts': ['accounts'],
   'long/sign-in/launcher': ['accounts'],

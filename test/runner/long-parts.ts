@@ -15,7 +15,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/web/new-session/',
     'src/web/site/',
   ],
-  balancers: ['nginx/', 'src/gateway/nginx.ts'],
+  balancers: ['docs/examples/Caddyfile', 'nginx/', 'src/gateway/nginx.ts'],
   browser: ['docs/site/', 'src/gateway/web-apps', 'src/notices/', 'src/web/'],
   chaos: [
     'cluster/',
@@ -43,11 +43,11 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
   ],
   cluster: ['cluster/', 'nginx/', 'src/gateway/', 'src/wiring/', 'src/nodes/'],
   course: [
-    'docs/examples/Caddyfile',
     'src/auth/accounts/',
     'src/ides/environments/python/group-packages.sh',
     'src/ides/environments/r/group-packages.R',
     'src/launcher/service/accounts/',
+    'src/setup/',
   ],
   credentials: [
     'src/api/credentials/',
@@ -216,6 +216,14 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/supervisor/start-cluster.ts',
   ],
   sessions: ['src/ides/', 'src/sessions/'],
+  setup: [
+    'nginx/',
+    'packaging/',
+    'src/cli/setup/',
+    'src/setup/',
+    'src/supervisor/backup',
+    'systemd/',
+  ],
   'sign-in': ['src/api/sign-in/', 'src/auth/users/', 'src/system/pam/', 'src/web/sign-in/'],
   slurm: ['src/jobs/batch/', 'src/launcher/plugins/slurm/'],
   'slurm-jobs': ['src/launcher/plugins/kit/batch'],

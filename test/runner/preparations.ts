@@ -10,7 +10,7 @@ import {
 import { PACKAGES } from '../long/identity/directory/packages.ts'
 import { PACKAGES as OF_LIMITS } from '../long/limits/packages.ts'
 import { RPM_HOST } from '../long/systems/places.ts'
-import { PACKAGES as OF_COURSE } from '../long/course/packages.ts'
+import { PACKAGES as OF_SETUP } from '../long/setup/packages.ts'
 
 const IMAGES = 'test/long/chart/chart-images.sh'
 const BUILD_RELEASES = 'test/fixtures/releases/build.sh'
@@ -30,11 +30,11 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   ],
   [/^chart\//, IMAGES, 'atelier'],
   [
-    /^course\//,
+    /^(course\/|setup\/three-nodes\.|systems\/rpm-setup\.)/,
     'test/fixtures/hosts/debian-root.sh',
     TEST_CACHE,
     'python3 r-base-core',
-    OF_COURSE.join(' '),
+    OF_SETUP.join(' '),
   ],
   [
     /^(credentials\/|installation\/team-upgrade\.|kubernetes-jobs\/credentials\.)/,
@@ -86,6 +86,14 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
     'test/long/rstudio/install-newest-r.js',
   ],
   [
+    /^setup\/interrupted\./,
+    'test/fixtures/hosts/debian-root.sh',
+    TEST_CACHE,
+    '',
+    OF_SETUP.join(' '),
+    'trixie',
+  ],
+  [
     /^slurm\/login-node\./,
     'test/fixtures/conda.sh',
     join(TEST_CACHE, 'dask'),
@@ -95,8 +103,8 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
     'dask-jobqueue',
   ],
   [/^slurm-site\//, 'test/long/slurm-site/install.sh'],
-  [/^systems\//, 'test/long/systems/install.sh'],
-  [/^systems\/rpm\./, 'test/long/systems/build-rpms.sh'],
+  [/^(setup\/interrupted\.|systems\/)/, 'test/long/systems/install.sh'],
+  [/^systems\/rpm/, 'test/long/systems/build-rpms.sh'],
   [/^systems\/rpm\./, 'test/fixtures/hosts/debian-root.sh', TEST_CACHE, RPM_HOST.join(' ')],
   [/^teams\/rstudio\./, 'test/fixtures/conda.sh', join(TEST_CACHE, 'renv'), 'r-base=4.4', 'r-renv'],
   [/^upgrade\/(audit|compute-nodes|gossip|node-by-node)\./, BUILD_RELEASES, LAST_RELEASE.version],

@@ -1,11 +1,20 @@
-import { Argument, Command } from 'commander'
+import { statSync } from 'node:fs'
+import { Argument, Command, InvalidArgumentError } from 'commander'
+import { errorMessage } from '../../errors.ts'
+import { PATHS } from '../../setup/paths.ts'
 import { formatCount } from '../../system/formats/format-count.ts'
 import { formatTime } from '../../system/formats/format-time.ts'
 import { createLog } from '../../log.ts'
 import type { BackupContext } from '../../supervisor/backup.ts'
-import { readConfig, withConfig, type ConfigOptions } from '../options/config-options.ts'
+import {
+  configFile,
+  readConfig,
+  withConfig,
+  type ConfigOptions,
+} from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
+import { CommandFailure } from '../failure.ts'
 import { print } from '../print.ts'
 import { carriedOverLines, lostSecretLines } from '../restore-texts.ts'
 
@@ -15,22 +24,53 @@ export function backupCommand(context: CliContext): Command {
   return describe(withJson(withConfig(new Command('backup'))), {
     summary: 'back up the database and the cluster key',
     description:
-      'Writes a snapshot of the database (built-in, or database.url) and the cluster key to a new file that only you can read. Atelier may be running. The file contains the key to all sessions, so protect it like a password. It does not contain home directories, IDEs, the configuration or job output.',
+      'Writes a snapshot of the database (built-in, or database.url) and the cluster key to a new file that only you can read. Atelier may be running. The file contains the key to all sessions, so protect it like a password. On a server that "atelier setup" has made, it also contains the configuration and its secrets. It does not contain home directories, IDEs or job output.',
     examples: [
       [
         'atelier backup /var/backups',
         'creates a file in that directory, with the time in its name',
       ],
+      ['atelier backup /var/backups/atelier --keep 14', 'also deletes all but the newest 14'],
       ['atelier backup before-upgrade.backup.gz', 'creates a file with this name'],
     ],
   })
     .addArgument(new Argument('[target]', 'a directory, or a new file').default('.'))
-    .action(async (target: string, options: Options) => {
-      const { backUp } = await import('../../supervisor/backup.ts')
-      const report = await backUp(backupContext(context, options), target)
-      const text = `${report.file}  ${formatCount(report.rows, 'row')}, ${report.bytes} bytes, readable only by you`
-      print(context, options, { text, json: report })
+    .option(
+      '--keep <count>',
+      'afterwards delete older backups in the directory, beyond this number',
+      parseCount,
+    )
+    .action(async (target: string, options: Options & { readonly keep?: number }) => {
+      const { backUp, removeOldBackups } = await import('../../supervisor/backup.ts')
+      const { keep } = options
+      if (keep !== undefined && !statSync(target, { throwIfNoEntry: false })?.isDirectory())
+        throw new CommandFailure('USAGE', `--keep needs a directory, but ${target} is none.`)
+      const site = await findSite(context, options)
+      const report = await backUp(backupContext(context, options), target, site)
+      const removed = keep === undefined ? [] : await removeOldBackups(target, keep)
+      const text = [
+        `${report.file}  ${formatCount(report.rows, 'row')}, ${report.bytes} bytes, readable only by you`,
+        ...removed.map((file) => `Deleted ${file}`),
+      ].join('\n')
+      print(context, options, { text, json: { ...report, removed } })
     })
+}
+
+function parseCount(text: string): number {
+  if (/^[1-9]\d{0,5}$/.test(text)) return Number(text)
+  throw new InvalidArgumentError('It must be a whole number above 0.')
+}
+
+/** Returns what "atelier setup --restore" needs. The data is worth a backup even without it. */
+async function findSite(context: CliContext, options: Options): Promise<unknown> {
+  if (configFile(context, options) !== PATHS.config || options.set !== undefined) return undefined
+  const { readOwnSite } = await import('../setup/run-setup.ts')
+  try {
+    return readOwnSite(context)
+  } catch (error) {
+    context.stderr.write(`The backup lacks the configuration: ${errorMessage(error)}\n`)
+    return undefined
+  }
 }
 
 export function restoreCommand(context: CliContext): Command {

@@ -1,21 +1,23 @@
-import { chmodSync, existsSync, readdirSync, readFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { chmodSync, readdirSync, readFileSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
 import t from 'tap'
 import { linuxName } from '../../../src/system/accounts/linux-name.ts'
 import type { ApiUser } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { builtPackage } from '../../fixtures/hosts/built-package.ts'
-import { installation, INSTALLATION_PAGES } from '../../fixtures/hosts/installation.ts'
+import { installation, INSTALLATION_PAGES, SITE } from '../../fixtures/hosts/installation.ts'
 import { CLIENT } from '../../fixtures/identity/identity-provider.ts'
 import { startKernel } from '../../fixtures/sessions/kernel.ts'
 import { siteConnection } from '../../fixtures/site.ts'
 import { until } from '../../fixtures/until.ts'
 import { pageNamed } from '../../docs/fixtures/pages.ts'
 import { makeWheel } from '../../ides/fixtures/wheel.ts'
-import { PACKAGES } from './packages.ts'
+import { strictRun } from '../limits/server.ts'
+import { PACKAGES } from '../setup/packages.ts'
 import { openUniversity, signIn } from './university.ts'
 
-const AUTHORITY = '/var/lib/caddy/.local/share/caddy/pki/authorities/local/root.crt'
+const AUTHORITY = '/etc/ssl/certs/atelier.pem'
+const FOLDER = '/srv/first'
 const MATERIALS = '/srv/atelier/teams/materials'
 const STUDENTS = [
   ...Array.from({ length: 26 }, (_, count) => `${20_260_101 + count}`),
@@ -37,44 +39,50 @@ const storage = await dataDirectory(t)
 chmodSync(storage, 0o755)
 const wheel = makeWheel(t, 'lecture')
 const site = await installation(t, {
-  names: INSTALLATION_PAGES['course.md'],
+  names: [...INSTALLATION_PAGES['course.md'], 'spare'],
   site: { server: 'node-1', certificate: AUTHORITY },
-  packages: { '/srv/first': await builtPackage(await dataDirectory(t)), '/srv/wheels': wheel },
+  packages: { '/srv/wheels': wheel },
   transcript: 'course.txt',
   atHand: PACKAGES,
-  shared: { '/srv/atelier': storage },
+  // One working folder for all servers stands for the reader who copies the site file.
+  shared: {
+    '/srv/atelier': storage,
+    [FOLDER]: dirname(await builtPackage(await dataDirectory(t))),
+  },
   managesNetwork: true,
 })
-const [first, second] = [site.server('node-1'), site.server('node-2')]
-const realm = await openUniversity(t, [first, second])
+const [first, second, spare] = [site.server('node-1'), site.server('node-2'), site.server('spare')]
+const realm = await openUniversity(t, [first, second, spare])
 await realm.addUser('ada', ['lecturers'])
 for (const [at, name] of STUDENTS.entries())
   await realm.addUser(name, ['stat201', 'sudo'], { email: `student${at}@example.com` })
 
+let entrance = first
+
 async function follow(...steps: readonly number[]): Promise<void> {
   const sections = pageNamed('course.md').match(/(?<=^## ).*/gm) ?? []
   const values = {
-    TLS: 'internal',
+    CERTIFICATE: 'self-signed',
+    NETWORK: `${first.address}/24`,
     ISSUER: realm.issuer,
     CLIENT_ID: CLIENT.id,
-    CLIENT_SECRET: CLIENT.secret,
     PYTHON_PACKAGES: `--no-index /srv/wheels/${basename(wheel)}`,
     R_PACKAGES: 'lecture',
   }
   for (const step of steps)
     await site.follow('course.md', {
       section: `${sections[step - 1]}`,
-      folder: '/srv/first',
+      folder: FOLDER,
+      aliases: { 'node-1': entrance.name },
       values,
     })
 }
 
 /** Signs in as a person does who tries again after a lost connection, but not after a refusal. */
 async function arrive(name: string): Promise<ApiUser> {
-  await until(() => existsSync(first.root + AUTHORITY))
-  const ca = readFileSync(first.root + AUTHORITY, 'utf8')
+  const ca = readFileSync(entrance.root + AUTHORITY, 'utf8')
   return until(() =>
-    signIn(name, siteConnection({ ca, address: first.address })).catch((error: Error) => {
+    signIn(name, siteConnection({ ca, address: entrance.address })).catch((error: Error) => {
       if (error.message.startsWith('403')) throw error
       t.comment(`${name} tries again: ${error.message.slice(0, 60)}`)
       return undefined
@@ -86,10 +94,13 @@ const homes = () => readdirSync(join(storage, 'homes')).toSorted()
 const accountsOn = ({ root }: typeof first) =>
   (readFileSync(`${root}/etc/passwd`, 'utf8').match(/^.*:\/srv\/atelier\/.*/gm) ?? []).toSorted()
 
-await follow(1, 2, 3, 4)
-const lecturer = await arrive('ada')
+for (const host of [first, second]) await host.run(`echo ${first.address} ${SITE} >> /etc/hosts`)
+await first.run('cat > /root/client-secret', { input: CLIENT.secret })
+await follow(1, 2)
+let lecturer = await arrive('ada')
+await follow(3)
 await first.run(CREATE_CRAN)
-await follow(5, 6)
+await follow(4, 5)
 await first.run(`runuser -u ada -- tee ${MATERIALS}/week1.txt`, { input: 'week one\n' })
 await first.run(`runuser -u ada -- tee ${MATERIALS}/homework.sh`, { input: HOMEWORK })
 let students: readonly ApiUser[] = []
@@ -152,10 +163,35 @@ await t.test('a notebook has the packages, and the lecturer sees the students', 
   t.equal(body.items.length, 30)
 })
 
+await t.test(
+  'a server that is rebuilt from a backup has the class and its materials',
+  async (t) => {
+    const groups = "getent group stat201 lecturers | tr ':,' '\\n\\n' | sort"
+    const before = { accounts: accountsOn(first), groups: await strictRun(first)(groups) }
+    await strictRun(first)(`atelier backup ${FOLDER}/course.backup.gz`)
+    await first.kill()
+    entrance = spare
+    const onSpare = strictRun(spare)
+    const moveName = `sed -i /${SITE}/d /etc/hosts && echo ${spare.address} ${SITE} >> /etc/hosts`
+    await onSpare(`${moveName} && cd ${FOLDER} && apt-get install -y ./*.deb &&
+    atelier setup --restore course.backup.gz && atelier setup --site-file site.atelier`)
+    await strictRun(second)(`${moveName} && atelier setup --join ${FOLDER}/site.atelier`)
+    await until(async () => (await onSpare(groups)) === before.groups)
+    t.strictSame(accountsOn(spare), before.accounts)
+    t.equal(await onSpare(`runuser -u obrien -- cat ${MATERIALS}/week1.txt`), 'week one')
+    lecturer = await arrive('ada')
+    const kernel = await startKernel(lecturer, (await lecturer.start('jupyterlab')).url)
+    t.equal(
+      await kernel.run(`print(open('teams/materials/week1.txt').read(), end='')`),
+      'week one\n',
+    )
+  },
+)
+
 await t.test('at the end of the term the accounts go, and the homes stay', async (t) => {
   await realm.leave('20260101', 'stat201')
   await t.rejects(arrive('20260101'), /Only members/, 'a student has left earlier')
-  await follow(7)
+  await follow(6)
   await t.rejects(arrive('obrien'), /locked/)
   await until(async () => {
     const { body } = await lecturer.request<{ items: { counts: { sessions: number } }[] }>(
@@ -165,8 +201,8 @@ await t.test('at the end of the term the accounts go, and the homes stay', async
     return body.items.every(({ counts }) => counts.sessions === 0)
   })
   for (const name of STUDENTS) await realm.leave(name, 'stat201')
-  await follow(8)
-  await until(() => [first, second].every((each) => accountsOn(each).length === 1))
+  await follow(7)
+  await until(() => [spare, second].every((each) => accountsOn(each).length === 1))
   t.equal(homes().length, 31)
   await t.rejects(arrive('obrien'), /Only members/)
 })

@@ -53,7 +53,7 @@ export async function openUniversity(t: Test, servers: readonly DebianHost[]): P
   return realm
 }
 
-/** Signs in through Caddy and Keycloak. Throws with the status and the message of a failure. */
+/** Signs in through nginx and Keycloak. Throws with the status and the message of a failure. */
 export async function signIn(name: string, connection: SiteConnection): Promise<ApiUser> {
   const through: object = { dispatcher: new Agent({ connect: connection }) }
   const browser = new (class extends PlainBrowser {

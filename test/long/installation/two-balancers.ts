@@ -20,7 +20,7 @@ export async function checkTwoBalancers(
     await site.follow('install-behind-load-balancer.md', {
       folder,
       section,
-      newBalancer: second.name,
+      aliases: { balancer: second.name },
     })
   }
   for (const file of ['/etc/ssl/certs/atelier.pem', '/etc/ssl/private/atelier.key']) {

@@ -4,13 +4,13 @@ import t from 'tap'
 import { ApiUser, type SessionResponse } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { builtPackage } from '../../fixtures/hosts/built-package.ts'
-import { installation, INSTALLATION_PAGES, SITE } from '../../fixtures/hosts/installation.ts'
+import { installation, SITE } from '../../fixtures/hosts/installation.ts'
 import { type Kernel, startKernel } from '../../fixtures/sessions/kernel.ts'
 
 const FOLDER = '/srv/first'
 
 const site = await installation(t, {
-  names: INSTALLATION_PAGES['install-without-load-balancer.md'],
+  names: ['node-1', 'node-2'],
   site: { server: 'node-1', certificate: '/etc/atelier/tls/fullchain.pem' },
   packages: { [FOLDER]: await builtPackage(await dataDirectory(t)) },
   transcript: 'installation-without-load-balancer.txt',
@@ -20,7 +20,10 @@ let sessions: readonly SessionResponse[] = []
 let kernels: readonly Kernel[] = []
 
 t.test('users reach the sessions of both nodes through the first node', async (t) => {
-  await site.follow('install-without-load-balancer.md', { folder: FOLDER })
+  await site.follow('install-by-hand.md', {
+    section: 'Several servers, without nginx',
+    folder: FOLDER,
+  })
   ada = await site.ada()
   sessions = [await ada.start('jupyterlab'), await ada.start('jupyterlab')]
   t.strictSame(sessions.map(({ node }) => node).toSorted(), ['node-1', 'node-2'])

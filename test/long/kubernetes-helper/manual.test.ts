@@ -83,7 +83,7 @@ async function provideVolume(): Promise<void> {
 t.test('the steps of the page work on a server that has IDEs of its own', async () => {
   await server.run(`echo ${server.address} ${SITE} >> /etc/hosts`)
   for (const section of SERVER_STEPS) {
-    await site.follow('install-one-server.md', { folder: FOLDER, section })
+    await site.follow('install-by-hand.md', { folder: FOLDER, section })
   }
   await connectServer()
   await provideVolume()

@@ -39,7 +39,10 @@ export async function rebootingSite(t: Test) {
   })
   const on = (name: string, command: string, input?: string) =>
     strictRun(site.server(name))(command, input)
-  await site.follow('install-without-load-balancer.md', { folder: FOLDER })
+  await site.follow('install-by-hand.md', {
+    section: 'Several servers, without nginx',
+    folder: FOLDER,
+  })
   const certificate = readFileSync(site.server('node-1').root + CERTIFICATE, 'utf8')
   await on(
     'workstation',

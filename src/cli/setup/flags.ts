@@ -1,0 +1,37 @@
+type TextFlag =
+  | 'site'
+  | 'signIn'
+  | 'admin'
+  | 'adminPasswordFile'
+  | 'issuer'
+  | 'clientId'
+  | 'clientSecretFile'
+  | 'groups'
+  | 'adminGroup'
+  | 'certificate'
+  | 'certificateFile'
+  | 'keyFile'
+  | 'email'
+  | 'acmeServer'
+  | 'databaseUrlFile'
+  | 'homes'
+  | 'ides'
+  | 'idesFile'
+  | 'settings'
+  | 'network'
+  | 'balancer'
+  | 'siteFile'
+  | 'join'
+  | 'restore'
+
+/** The options of `atelier setup`, as they were typed. */
+export type SetupFlags = Readonly<
+  Partial<Record<TextFlag, string> & Record<'cluster' | 'dryRun', boolean>>
+>
+
+export type FlagName = keyof SetupFlags
+
+/** Returns an option as it is typed, such as --client-id for clientId. */
+export function formatFlag(name: FlagName): string {
+  return `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`
+}

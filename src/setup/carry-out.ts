@@ -1,0 +1,134 @@
+import { chmod, chown, mkdir, rename, rm, writeFile } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { execa } from 'execa'
+import { errorMessage } from '../errors.ts'
+import { formatCommand } from './describe-plan.ts'
+import { NODE_ACCOUNT } from './paths.ts'
+import type { PlannedStep } from './plan.ts'
+import { hash, type SetupRecord } from './record.ts'
+import type { Server } from './server.ts'
+import type { RunAction, WriteAction } from './step.ts'
+
+const MODES = { all: 0o644, node: 0o640, root: 0o600 } as const
+
+export interface CarryOutDeps {
+  readonly server: Pick<Server, 'group'>
+  readonly recordFile: string
+  /** The environment of all commands. Their output goes to the terminal. */
+  readonly environment: NodeJS.ProcessEnv
+  readonly print: (line: string) => void
+}
+
+/** A step that has failed. The message names the command or file, and the cause. */
+export class StepFailure extends Error {
+  override readonly name = 'StepFailure'
+  readonly step: PlannedStep
+
+  constructor(step: PlannedStep, cause: unknown) {
+    super(errorMessage(cause), { cause })
+    this.step = step
+  }
+}
+
+/** Runs the steps. The record has each intention before the change, so that a killed run can continue. */
+export async function carryOut(
+  steps: readonly PlannedStep[],
+  start: SetupRecord,
+  deps: CarryOutDeps,
+): Promise<void> {
+  const record = structuredClone(start)
+  const save = () =>
+    replaceFile(deps.recordFile, `${JSON.stringify(record, undefined, 2)}\n`, { mode: MODES.root })
+  for (const { name, inputs } of steps) {
+    const earlier = record.steps[name]
+    const isBegun = earlier?.inputs === inputs && earlier.isBegun
+    record.steps[name] = { inputs, isBegun, isDone: false }
+  }
+  const shown = steps.filter(({ actions }) => actions.length > 0)
+  for (const step of steps) {
+    const { name, title, inputs, actions } = step
+    record.steps[name] = { inputs, isBegun: true, isDone: false }
+    if (actions.length > 0) {
+      await save()
+      deps.print(`\n[${shown.indexOf(step) + 1}/${shown.length}] ${title}`)
+    }
+    try {
+      for (const action of actions) {
+        if (action.kind === 'run') await runCommand(action, deps)
+        else {
+          const content = await produce(action, deps)
+          const hashes = record.files[action.path] ?? []
+          record.files[action.path] = action.isEdited ? hashes : [...hashes, hash(content)]
+          await save()
+          await writeContent(action, content, deps)
+        }
+      }
+    } catch (error) {
+      throw new StepFailure(step, error)
+    }
+    record.steps[name] = { inputs, isBegun: true, isDone: true }
+    await save()
+  }
+}
+
+async function runCommand(action: RunAction, deps: CarryOutDeps): Promise<void> {
+  const { command, input = '', mayFail, undo, advice } = action
+  const [program = '', ...args] = command
+  deps.print(`$ ${formatCommand(command)}`)
+  const { failed, exitCode, signal } = await execa(program, args, {
+    ...commandOptions(deps),
+    input,
+    stdout: 'inherit',
+  })
+  if (!failed || mayFail) return
+  if (undo !== undefined) await runCommand({ kind: 'run', command: undo, mayFail: true }, deps)
+  const ending = exitCode === undefined ? (signal ?? 'not found') : `exit code ${exitCode}`
+  throw new Error(`${formatCommand(command)} has failed (${ending}).${advice ? ` ${advice}` : ''}`)
+}
+
+function commandOptions({ environment }: CarryOutDeps) {
+  return { env: environment, extendEnv: false, cwd: '/', stderr: 'inherit', reject: false } as const
+}
+
+async function produce({ content }: WriteAction, deps: CarryOutDeps): Promise<string | Buffer> {
+  if (typeof content === 'function') return content()
+  if (typeof content === 'string' || Buffer.isBuffer(content)) return content
+  const [program = '', ...args] = content.outputOf
+  deps.print(`$ ${formatCommand(content.outputOf)}`)
+  const { failed, stdout } = await execa(program, args, {
+    ...commandOptions(deps),
+    stdin: 'ignore',
+    stripFinalNewline: false,
+  })
+  if (failed) throw new Error(`${formatCommand(content.outputOf)} has failed.`)
+  return stdout
+}
+
+async function writeContent(
+  { path, readers }: WriteAction,
+  content: string | Buffer,
+  { server, print }: CarryOutDeps,
+): Promise<void> {
+  const gid = readers === 'node' ? server.group(NODE_ACCOUNT)?.gid : undefined
+  await replaceFile(path, content, { mode: MODES[readers], gid })
+  print(`Wrote ${path}`)
+}
+
+/** The file appears whole, and only with its final permissions. */
+async function replaceFile(
+  path: string,
+  content: string | Buffer,
+  { mode, gid }: { readonly mode: number; readonly gid?: number | undefined },
+): Promise<void> {
+  const draft = `${path}.setup-new`
+  await mkdir(dirname(path), { recursive: true })
+  await rm(draft, { force: true })
+  try {
+    await writeFile(draft, content, { mode: MODES.root, flag: 'wx', flush: true })
+    if (gid !== undefined) await chown(draft, -1, gid)
+    await chmod(draft, mode)
+    await rename(draft, path)
+  } finally {
+    await rm(draft, { force: true })
+  }
+}

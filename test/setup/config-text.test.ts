@@ -1,0 +1,16 @@
+import t from 'tap'
+import { withSettings } from '../../src/setup/config-text.ts'
+
+t.test('sets keys, and keeps comments, line ends and other tables', async (t) => {
+  const text = '# mine\r\n[a] # first\r\nx = [\r\n 1,\r\n] # old\r\n\r\n[b]\r\n# empty\r\n'
+  t.equal(
+    withSettings(text, { a: { x: 2, y: 'z' }, b: { on: true }, c: { n: 1 } }),
+    '# mine\r\n[a] # first\r\nx = 2 # old\ny = "z"\r\n\r\n[b]\non = true\r\n# empty\n\n[c]\nn = 1\n',
+  )
+  t.equal(withSettings(text, {}), text)
+})
+
+t.test('refuses a table that is inline or has dotted keys', async (t) => {
+  for (const text of ['a = { x = 1 }\n', 'a.x = 1\n'])
+    t.equal(withSettings(text, { a: { y: 2 } }), undefined, text)
+})
