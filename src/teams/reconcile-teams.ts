@@ -8,7 +8,12 @@ import { toOrder, stateOf, type Team, type TeamRole, desiredStateKey } from './t
 import type { TeamDeps } from './team-parts.ts'
 import { orderNow } from './teams.ts'
 
-type ReconcileDeps = TeamDeps & { readonly audit: Audit; readonly log: Log }
+interface ReconcileDeps extends TeamDeps {
+  /** Returns the ids of the accounts and `@groups` that Atelier creates. */
+  readonly assignedIds: () => Promise<ReadonlyMap<string, number>>
+  readonly audit: Audit
+  readonly log: Log
+}
 
 /** Suspends members whose accounts are gone, and makes each folder match its team. Any node can continue an order. */
 export class ReconcileTeams implements Task {
@@ -65,10 +70,12 @@ export class ReconcileTeams implements Task {
   }
 
   async #checkMembers(teams: readonly Team[]): Promise<void> {
-    const { store, identify, audit } = this.#deps
+    const { store, identify, assignedIds, audit } = this.#deps
     const names = new Set(teams.flatMap(({ members }) => members.map(({ name }) => name)))
-    const ids = new Map<string, number | undefined>()
+    // A reinstalled node has not created these accounts yet, and would suspend them for all nodes.
+    const ids = new Map<string, number | undefined>(await assignedIds())
     for (const name of names) {
+      if (ids.has(name)) continue
       // An outage of the name service changes nothing.
       await identify(name).then(
         (found) => ids.set(name, found?.id),

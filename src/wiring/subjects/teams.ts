@@ -2,6 +2,7 @@ import type { Api } from '../../api/api.ts'
 import { teamRoutes } from '../../api/teams/teams.ts'
 import type { Audit } from '../../audit/audit-event.ts'
 import { teamStore } from '../../database/stores/teams/team-store.ts'
+import { assignedIds } from '../../database/stores/users/assignment-store.ts'
 import type { LauncherClient } from '../../launcher/service/client.ts'
 import { findGroups, nameService } from '../../system/accounts/accounts.ts'
 import { ReconcileTeams } from '../../teams/reconcile-teams.ts'
@@ -26,10 +27,22 @@ export function wireTeams(
   const reconcile: TeamDeps['reconcile'] = (team) => hint('reconcile-teams', team)
   const groupsOf = async (user: string) => (await findGroups(user)) ?? []
   const teams = new Teams({ store, live, order, identify, groupsOf, reconcile })
+  const task = new ReconcileTeams({
+    store,
+    live,
+    order,
+    identify,
+    groupsOf,
+    reconcile,
+    assignedIds: async () =>
+      live.config.accounts.uids === undefined ? new Map() : assignedIds(database),
+    audit,
+    log,
+  })
   return {
     teams,
     routes: (api: Api) => teamRoutes(api, { teams, directory: live.config.teams.directory }),
-    tasks: [new ReconcileTeams({ store, live, order, identify, groupsOf, reconcile, audit, log })],
+    tasks: [task],
   }
 }
 

@@ -1,5 +1,6 @@
 import t from 'tap'
 import { teamStore } from '../../../src/database/stores/teams/team-store.ts'
+import { assignedIds } from '../../../src/database/stores/users/assignment-store.ts'
 import { emptyReport, type TeamOrder } from '../../../src/launcher/service/team-folders.ts'
 import { ReconcileTeams } from '../../../src/teams/reconcile-teams.ts'
 import type { TeamDeps } from '../../../src/teams/team-parts.ts'
@@ -8,7 +9,8 @@ import { sharedDatabase } from '../../fixtures/database.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { until } from '../../fixtures/until.ts'
 
-const store = teamStore(await sharedDatabase(t))
+const database = await sharedDatabase(t)
+const store = teamStore(database)
 const member = (name: string, role: Member['role'] = 'owner') => ({
   name,
   id: 7,
@@ -58,6 +60,7 @@ t.test('the task repairs a folder whose fingerprint differs from the stored one'
       yield { ...DONE, fingerprints: { lab: onDisk } }
     },
     identify: async (name) => ({ name, id: 7 }),
+    assignedIds: async () => new Map(),
     groupsOf: async () => [],
     reconcile: () => undefined,
     audit: { record: ({ action }) => void seen.push(action) },
@@ -72,4 +75,32 @@ t.test('the task repairs a folder whose fingerprint differs from the stored one'
   t.strictSame([await run(), await run()], [['applied'], []])
   onDisk = 'restored'
   t.strictSame(await run(), ['applied', 'team.repaired'])
+})
+
+t.test('a node suspends no member whose account or group it has yet to create', async (t) => {
+  t.teardown(() => store.remove('lab'))
+  await database.query(
+    `insert into atelier.assignments (id, user_name, group_name) values (7, 'ann', null), (8, null, 'class'), (9, 'bob', null)`,
+  )
+  await store.insert(
+    'lab',
+    [member('ann'), { ...member('@class'), id: 8 }, member('bob'), member('cyd')],
+    false,
+  )
+  await new ReconcileTeams({
+    store,
+    live: { config: { teams: { directory: '/teams' } } } as TeamDeps['live'],
+    async *order() {
+      yield DONE
+    },
+    identify: async () => undefined,
+    assignedIds: () => assignedIds(database),
+    groupsOf: async () => [],
+    reconcile: () => undefined,
+    audit: { record: () => undefined },
+    log: silent,
+  }).run(new AbortController().signal)
+  await until(async () => stateOf(await lab()) === 'ready')
+  const absent = (await lab()).members.filter(({ isAbsent }) => isAbsent)
+  t.strictSame(absent.map(({ name }) => name).toSorted(), ['bob', 'cyd'])
 })

@@ -39,3 +39,14 @@ export function assignmentStore(database: Pick<Database, 'query'>): AssignmentSt
     },
   }
 }
+
+/** Returns the ids that are in use, by the name of the account, or by `@` and the name of the group. */
+export async function assignedIds(
+  database: Pick<Database, 'query'>,
+): Promise<ReadonlyMap<string, number>> {
+  const rows = await database.query<{ name: string; id: number }>(
+    `select coalesce(user_name, '@' || group_name) as name, id from atelier.assignments
+     where user_name is not null or group_name is not null`,
+  )
+  return new Map(rows.map(({ name, id }) => [name, id]))
+}
