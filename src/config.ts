@@ -25,6 +25,8 @@ export function dataPaths(config: Config): {
   /** The directory for job output. `launcherScratch` is where the Launcher runs jobs. */
   readonly jobOutput: string
   readonly launcherKey: string
+  /** The directory with the Launcher's copy of the ids of accounts and groups. */
+  readonly launcherLedger: string
   readonly launcherSocket: string
   readonly launcherScratch: string
   readonly lock: string
@@ -39,6 +41,7 @@ export function dataPaths(config: Config): {
     installation: join(directory, 'installation'),
     jobOutput: config.jobs.directory ?? join(directory, 'job-output'),
     launcherKey: config.launcher.key_file ?? join(directory, 'launcher', 'launcher.key'),
+    launcherLedger: join(directory, 'launcher', 'accounts'),
     launcherSocket: join(directory, 'launcher', 'launcher.sock'),
     launcherScratch: join(directory, 'jobs'),
     lock: join(directory, 'atelier.lock'),

@@ -9,6 +9,8 @@ export function carriedOverLines(carried: CarriedOver): readonly string[] {
   const kept = [
     carried.erased &&
       `These users were erased after the backup, and are erased again: ${carried.erased.join(', ')}.`,
+    carried.restoredIds &&
+      `These accounts and groups had new ids, and get those of the backup when the nodes start: ${carried.restoredIds.join(', ')}. Then run "atelier doctor --only accounts" on each node.`,
     locked?.length && `These users stay locked: ${locked.join(', ')}.`,
     revokedTokens && `Revoked again: ${formatCount(revokedTokens, 'API token')}.`,
     pausedSchedules &&

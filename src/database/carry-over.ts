@@ -3,6 +3,13 @@ import { closeApps, pauseSchedules, type Step, stopWork } from './carry-over-wor
 import { RESTORE_RULES } from './restore-rules.ts'
 import { endCredentials } from './stores/auth/end-credentials.ts'
 import { repeatErasures } from './carry-over-erasures.ts'
+import {
+  type LaterIds,
+  mergeIds,
+  readAssignments,
+  readBusyUids,
+  type ServerIds,
+} from './carry-over-ids.ts'
 import { IS_ERASED } from './stores/users/user-row.ts'
 
 /** The name of the replaced schema during a restore. The statements below contain it too. */
@@ -16,6 +23,8 @@ export interface CarriedOver {
   readonly changedOwner: readonly string[] | null
   /** The users who were erased after the backup, and now again. Missing if there are none. */
   readonly erased?: readonly string[]
+  /** The accounts and `@groups` that had got a new id, and return to that of the backup. Missing if there are none. */
+  readonly restoredIds?: readonly string[]
   readonly revokedTokens: number | null
   readonly signOuts: number | null
   readonly drained: readonly string[] | null
@@ -29,11 +38,12 @@ export interface CarriedOver {
 
 /**
  * Keeps a restore from giving access back: applies what the replaced database has withdrawn to the restored one
- * (`RESTORE_RULES`), and keeps its newer audit entries. Call it within the restore's transaction.
+ * (`RESTORE_RULES`), and keeps its newer audit entries. Call it within the restore's transaction. Throws ConflictingIds.
  */
 export async function carryOver(
   client: pg.Client,
   facts: Pick<Step, 'signInSeconds' | 'hasPublicIds'>,
+  server: ServerIds,
 ): Promise<CarriedOver> {
   const continues = (await ifReadable(client, () => isLaterState(client))) === true
   const carry = <T>(part: (step: Step) => Promise<T>) =>
@@ -45,6 +55,8 @@ export async function carryOver(
   const revokedTokens = await carry(revokeTokens)
   const signOuts = await carry(() => copyRows(client, 'sign_outs', 'id'))
   for (const table of Object.keys(RESTORE_RULES)) await carry((step) => applyRule(step, table))
+  // After the members of teams, whose ids it corrects. Not with `carry`, because a failure must stop the restore.
+  const restoredIds = await mergeIds(client, await readLaterIds(client), server)
   const pausedSchedules = await carry(pauseSchedules)
   const closedApps = await carry(closeApps)
   await carry(stopWork)
@@ -57,6 +69,7 @@ export async function carryOver(
   const ofWork = { pausedSchedules, closedApps }
   return {
     ...(erased.length > 0 && { erased }),
+    ...(restoredIds.length > 0 && { restoredIds }),
     locked,
     changedOwner,
     revokedTokens,
@@ -80,6 +93,12 @@ async function applyRule({ client, continues }: Step, table: string): Promise<vo
   const isIn = (schema: string) => `(${key}) in (select ${key} from ${schema}.${table})`
   await client.query(`delete from atelier.${table} where not ${isIn(REPLACED)}`)
   await copyRows(client, table, key, isIn('atelier'))
+}
+
+async function readLaterIds(client: pg.Client): Promise<LaterIds> {
+  const rows = await ifReadable(client, () => readAssignments(client, REPLACED))
+  const busyUids = await ifReadable(client, () => readBusyUids(client))
+  return { rows: rows ?? [], busyUids: new Set(busyUids) }
 }
 
 /** The next node that starts writes the row of the cluster again, with its own key. */

@@ -1,5 +1,6 @@
 import pg from 'pg'
 import { type CarriedOver, carryOver, REPLACED } from './carry-over.ts'
+import type { ServerIds } from './carry-over-ids.ts'
 import type { Database } from './connect.ts'
 import { databaseError } from './database-errors.ts'
 import { qualified, type TableRows } from './dump.ts'
@@ -9,6 +10,7 @@ import { qualified, type TableRows } from './dump.ts'
  * of the backup, and `update` migrates them; both use the given client. Everything happens in one
  * transaction, so a failure at any point changes nothing. The role must own the database, or own
  * the schema and be allowed to create schemas. Returns what stays of the replaced data.
+ * Throws ConflictingIds.
  */
 export async function restoreTables(options: {
   readonly database: Pick<Database, 'config'>
@@ -17,8 +19,9 @@ export async function restoreTables(options: {
   readonly update: (client: pg.Client) => Promise<void>
   /** How long a sign-in may last. */
   readonly signInSeconds: number
+  readonly server: ServerIds
 }): Promise<CarriedOver> {
-  const { database, build, tables, update, signInSeconds } = options
+  const { database, build, tables, update, signInSeconds, server } = options
   const client = new pg.Client(database.config)
   // The current statement fails too. Without a listener, the event would end the process.
   client.on('error', () => undefined)
@@ -38,7 +41,7 @@ export async function restoreTables(options: {
       `select from pg_attribute where attrelid = to_regclass('atelier.users') and attname = 'public_id'`,
     )
     await update(client)
-    const carried = await carryOver(client, { signInSeconds, hasPublicIds: rowCount === 1 })
+    const carried = await carryOver(client, { signInSeconds, hasPublicIds: rowCount === 1 }, server)
     await client.query(`drop schema ${REPLACED} cascade`)
     await endLeases(client)
     await client.query('commit')

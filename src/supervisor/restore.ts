@@ -1,16 +1,21 @@
 import { stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
+import { type Config, dataPaths } from '../config.ts'
 import type { CarriedOver } from '../database/carry-over.ts'
+import { ConflictingIds, type ServerIds } from '../database/carry-over-ids.ts'
 import { connectDatabase, type Database } from '../database/connect.ts'
 import { appliedMigrations, migrateWithin } from '../database/migrate.ts'
 import { restoreTables } from '../database/restore.ts'
 import { recordCommand } from '../database/stores/audit/audit-store.ts'
+import { accountTools } from '../launcher/service/accounts/account-tools.ts'
+import { Ledger } from '../launcher/service/accounts/ledger.ts'
 import { makeDataDirectory } from '../system/files/data-directory.ts'
 import type { BackupContext, BackupReport } from './backup.ts'
 import { readBackup } from './backup-file.ts'
 import { readKeyText, replaceKey } from './cluster-key-file.ts'
 import { dataLock } from './data-lock.ts'
 import { useAndClose, withBuiltIn } from './own-database.ts'
+import { describeObstacles } from './restore-obstacles.ts'
 import { ClusterKey } from '../auth/cluster-key.ts'
 import { type LostSecrets, resealSecrets } from '../database/stores/credentials/reseal-secrets.ts'
 
@@ -45,7 +50,8 @@ export async function restore(
       tables: counted(),
       update: (client) => migrateWithin(client, { log }),
       signInSeconds: config.auth.lifetime_seconds,
-    })
+      server: readServerIds(context),
+    }).catch((error: unknown) => Promise.reject(withInstructions(error, config)))
     if (carried.keepsKey) {
       const keys = { current: keyOf(await readKeyText(config)), old: keyOf(about.clusterKey) }
       lost = await resealSecrets(database, keys)
@@ -68,6 +74,27 @@ export async function restore(
   if (!carriedOver.keepsKey) await replaceKey(config, about.clusterKey, root)
   const { size: bytes } = await stat(file)
   return { file: resolve(file), rows, bytes, madeAt: about.madeAt, carriedOver, lost }
+}
+
+function readServerIds({ config, root }: BackupContext): ServerIds {
+  const tools = accountTools(config.accounts.homes, config.launcher.home_marker)
+  return {
+    // Only a Launcher that runs as root has a ledger.
+    ledger: root ? new Ledger(dataPaths(config).launcherLedger).all() : [],
+    homeOwners: () => tools.homeOwners(),
+  }
+}
+
+/** Returns a conflict of ids with the steps that resolve it, and other errors unchanged. */
+function withInstructions(error: unknown, config: Config): unknown {
+  if (!(error instanceof ConflictingIds)) return error
+  const { launcherLedger, postgres } = dataPaths(config)
+  const directories = {
+    ledger: launcherLedger,
+    homes: config.accounts.homes,
+    postgres: config.database.url === undefined ? postgres : undefined,
+  }
+  return new Error(describeObstacles(error.obstacles, directories))
 }
 
 function keyOf(text: string | undefined): ClusterKey | undefined {

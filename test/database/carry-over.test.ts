@@ -9,6 +9,7 @@ import { restoreTables } from '../../src/database/restore.ts'
 import { PostgresUserChanges } from '../../src/database/stores/users/user-changes.ts'
 import { auditNode, entriesOf, problemsOf } from '../audit/fixtures.ts'
 import { sharedDatabase } from '../fixtures/database.ts'
+import { NO_SERVER_IDS } from '../fixtures/identity/no-server-ids.ts'
 import { silent } from '../fixtures/silent-log.ts'
 
 const migrate = (client: pg.Client) => migrateWithin(client, { log: silent })
@@ -41,6 +42,7 @@ async function backedUp(t: Test, more = '') {
         update: migrate,
         tables: Readable.from(rows),
         signInSeconds: 60,
+        server: NO_SERVER_IDS,
       }),
     names: async (table: string, condition = 'true') => {
       const found = await database.query(
@@ -95,6 +97,7 @@ t.test(
       update: migrate,
       tables: Readable.from([]),
       signInSeconds: 60,
+      server: NO_SERVER_IDS,
     })
     await database.query(
       `insert into atelier.cluster (id, key_fingerprint, protocol) values ($1, 'key', 1)`,

@@ -5,10 +5,11 @@ import { dumpTables, type TableRows } from '../../src/database/dump.ts'
 import { appliedMigrations, migrateWithin } from '../../src/database/migrate.ts'
 import { restoreTables } from '../../src/database/restore.ts'
 import { sharedDatabase } from '../fixtures/database.ts'
+import { NO_SERVER_IDS } from '../fixtures/identity/no-server-ids.ts'
 import { silent } from '../fixtures/silent-log.ts'
 
-const restore = (options: Omit<Parameters<typeof restoreTables>[0], 'signInSeconds'>) =>
-  restoreTables({ ...options, signInSeconds: 60 })
+const restore = (options: Omit<Parameters<typeof restoreTables>[0], 'signInSeconds' | 'server'>) =>
+  restoreTables({ ...options, signInSeconds: 60, server: NO_SERVER_IDS })
 
 const PARENTS_AND_CHILDREN = `
   create table atelier.children (

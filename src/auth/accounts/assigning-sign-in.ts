@@ -110,7 +110,7 @@ function ownerKey(user: string, { sentName = user }: FirstSignIn, said?: Provide
 }
 
 /** After a change between proxy and provider, only the name can decide, as it does for all other accounts. */
-function mayClaim({ owner }: Assignment, claimant: string): boolean {
+export function mayClaim({ owner }: Assignment, claimant: string): boolean {
   return owner === claimant || owner?.split(':')[0] !== claimant.split(':')[0]
 }
 

@@ -101,7 +101,7 @@ export async function runLauncher(context: CliContext, run: LauncherRun): Promis
 function localAccounts(config: Config): LocalAccounts | undefined {
   const { uids, homes } = config.accounts
   const range = idRange(uids)
-  const ledger = new Ledger(join(dirname(dataPaths(config).launcherSocket), 'accounts'))
+  const ledger = new Ledger(dataPaths(config).launcherLedger)
   const tools = accountTools(homes, config.launcher.home_marker)
   return range && new LocalAccounts({ range, homes, ledger, tools })
 }

@@ -17,6 +17,7 @@ import { PostgresUsageStore } from '../../../src/database/stores/monitoring/usag
 import { PostgresUserChanges } from '../../../src/database/stores/users/user-changes.ts'
 import { auditNode, entriesOf, KEY, problemsOf, tamper } from '../../audit/fixtures.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'
+import { NO_SERVER_IDS } from '../../fixtures/identity/no-server-ids.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 
 const migrate = (client: pg.Client) => migrateWithin(client, { log: silent })
@@ -247,6 +248,7 @@ t.test('a restore repeats a later erasure', async (t) => {
     update: migrate,
     tables: Readable.from(backup),
     signInSeconds: 60,
+    server: NO_SERVER_IDS,
   })
   t.strictSame([carried.erased, carried.changedOwner], [['lena'], []])
   t.strictSame(await tablesWith('lena|SECRET|192.0.2.77'), ['openid_users', 'users'])

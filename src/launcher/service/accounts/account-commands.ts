@@ -15,7 +15,7 @@ export type Command = readonly [program: string, ...args: string[]]
 const NO_SUBORDINATE_IDS = ['--key', 'SUB_UID_COUNT=0', '--key', 'SUB_GID_COUNT=0']
 
 /** Not the user's name, because users can often choose that, and settings give rights to the names of groups. */
-function privateGroup(id: number): string {
+export function privateGroup(id: number): string {
   return `user-${id}`
 }
 

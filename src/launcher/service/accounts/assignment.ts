@@ -7,7 +7,7 @@ const name = z.string().regex(LINUX_NAME)
 export const assignment = z.object({
   id: z.int32().positive(),
   isGroup: z.boolean(),
-  /** Null after the user was released or erased: the id is then retired. */
+  /** Null if the id is retired: its user was released or erased, or a restore has brought back the name's earlier id. */
   name: name.nullable(),
   home: z
     .string()

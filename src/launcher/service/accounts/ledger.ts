@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { tryOr } from '../../../system/fallbacks.ts'
@@ -24,14 +24,15 @@ export class Ledger {
 
   put(entry: Assignment): void {
     if (isDeepStrictEqual(this.get(entry.id), entry)) return
+    mkdirSync(this.#directory, { recursive: true, mode: 0o700 })
     replaceFile(join(this.#directory, `${entry.id}.json`), JSON.stringify(entry))
     this.#read().set(entry.id, entry)
   }
 
   #read(): Map<number, Assignment> {
     if (this.#entries !== undefined) return this.#entries
-    mkdirSync(this.#directory, { recursive: true, mode: 0o700 })
-    const entries = readdirSync(this.#directory)
+    const files = existsSync(this.#directory) ? readdirSync(this.#directory) : []
+    const entries = files
       .filter((file) => file.endsWith('.json'))
       .map((file) => readFileSync(join(this.#directory, file), 'utf8'))
       // A power failure can leave an empty file. The node then sends that assignment again.

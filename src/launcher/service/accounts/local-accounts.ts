@@ -85,6 +85,8 @@ export class LocalAccounts implements ServerAccounts {
   async #applyOne(assignment: Assignment): Promise<void> {
     const { tools } = this.#deps
     try {
+      // Before the ledger forgets the name, which proves that the group is Atelier's.
+      if (isRetired(assignment)) await this.#removeGroup(assignment.id)
       this.#record(assignment)
       const files = await tools.read()
       if (!isApplied(assignment, files)) {
@@ -98,6 +100,14 @@ export class LocalAccounts implements ServerAccounts {
     }
   }
 
+  /** Removes the group that Atelier has created with this id, if there is one. */
+  async #removeGroup(id: number): Promise<void> {
+    const { ledger, tools } = this.#deps
+    const group = ledger.get(id)
+    if (group?.isGroup === true && isApplied(group, await tools.read()))
+      await tools.run(['groupdel', '--', `${group.name}`])
+  }
+
   #record(assignment: Assignment): void {
     const { ledger, range } = this.#deps
     const { id, name, isGroup } = assignment
@@ -105,10 +115,8 @@ export class LocalAccounts implements ServerAccounts {
     if (known === undefined && !isInRange(id, range)) {
       throw conflict(`The id ${id} is outside accounts.uids of this server's Launcher.`)
     }
-    if (
-      known !== undefined &&
-      (known.isGroup !== isGroup || (name !== null && name !== known.name))
-    ) {
+    const isOther = known !== undefined && (known.isGroup !== isGroup || known.name !== name)
+    if (isOther && !isRetired(assignment)) {
       throw conflict(`This server knows the id ${id} from another or a removed account or group.`)
     }
     ledger.put(assignment)
@@ -140,6 +148,11 @@ export class LocalAccounts implements ServerAccounts {
   #groups(): readonly Assignment[] {
     return this.#deps.ledger.all().filter(({ isGroup }) => isGroup)
   }
+}
+
+/** The row of a retired id does not say whether the id was a group's. */
+function isRetired({ name, isGroup }: Assignment): boolean {
+  return name === null && !isGroup
 }
 
 function conflict(message: string): AtelierError {

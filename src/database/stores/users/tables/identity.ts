@@ -66,8 +66,7 @@ export const ASSIGNMENTS: PersonalTable = {
     dataTo === name ? [] : transaction.query(RETIRE_ACCOUNT, [name]),
   erase: (transaction, { name }) => transaction.query(RETIRE_ACCOUNT, [name]),
   export: { key: 'user_name', row: 'to_jsonb(own)' },
-  // The accounts and homes are not in the backup.
-  restore: { takeLater: 'id', addLater: 'id' },
+  restore: { step: 'mergeIds' },
 }
 
 const LEAVE_TEAMS = 'delete from atelier.team_members where user_name = $1'
