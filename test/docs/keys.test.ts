@@ -79,7 +79,7 @@ function configurationsOf({ text }: Page): readonly string[] {
     ]),
   )
   const written = shell
-    .flatMap((block) => [...block.matchAll(/\.toml <<'?EOF'?\n(.*?)^EOF$/gms)])
+    .flatMap((block) => [...block.matchAll(/(?:atelier|course)\.toml <<'?EOF'?\n(.*?)^EOF$/gms)])
     .map(([, file = '']) =>
       file.replaceAll(/\$([A-Z_0-9]+)/g, (_, name: string) => values.get(name) ?? ''),
     )
