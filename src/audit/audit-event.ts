@@ -114,7 +114,7 @@ export interface AuditEvent {
   readonly details?: Readonly<Record<string, Detail | undefined>>
 }
 
-/** The actor of a change, with address and means. Entries have the last three fields in their details. */
+/** The actor of a change, with address and means. Entries have `means`, `byToken` and `bySession` in their details. */
 export interface Origin {
   readonly actor: string
   /** The IP address of the client; missing for a schedule. */
@@ -125,6 +125,15 @@ export interface Origin {
   readonly byToken?: string
   /** The id of the session whose token was used. */
   readonly bySession?: string
+  /** For the stores, which repeat the check. It is not part of entries. */
+  readonly access?: AccessCheck | undefined
+}
+
+/** The access check that a request has passed. */
+export interface AccessCheck {
+  readonly user: string
+  /** The last revocation of the user's credentials that the node knew at the check; null for none. */
+  readonly revokedAt: Date | null
 }
 
 /** Takes events for the audit log. */

@@ -113,7 +113,8 @@ export class SignIns {
 
   async #admitted(signIn: SignIn): Promise<Visitor | undefined> {
     const role = (await this.roleOf(signIn.user)) ?? (await this.#roleIfNew(signIn))
-    return role && { user: signIn.user, role, signIn }
+    // The user may have been signed out during the lookup.
+    return role && !this.#hasEnded(signIn) ? { user: signIn.user, role, signIn } : undefined
   }
 
   /** The first request after a sign-in at another node can arrive before the hint that the user has new groups. */

@@ -6,7 +6,7 @@ import { AtelierError } from '../errors.ts'
 export interface AcceptedTerms {
   versionOf(user: string): Promise<string | null>
   /** Returns false if the user had already accepted this version. */
-  accept(user: string, version: string): Promise<boolean>
+  accept(user: string, version: string, origin?: Origin): Promise<boolean>
 }
 
 interface TermsDeps {
@@ -40,7 +40,7 @@ export class Terms {
       throw new AtelierError('VERSION_CONFLICT', 'The terms of use have changed. Read them again.')
     }
     if (origin?.means !== 'browser') throw new AtelierError('TERMS_NOT_ACCEPTED')
-    return this.#deps.store.accept(user, version)
+    return this.#deps.store.accept(user, version, origin)
   }
 
   /** Throws TERMS_NOT_ACCEPTED unless the user has accepted the present terms. */

@@ -1,3 +1,4 @@
+import type { Origin } from '../audit/audit-event.ts'
 import type { SealedText } from '../auth/sealed-text.ts'
 
 /** An OAuth connection or a Kerberos ticket of a user. */
@@ -27,7 +28,7 @@ export interface KeptStore {
   /** Returns some connections of this name whose `keepAliveAt` has passed. */
   unused(name: string): Promise<readonly Kept[]>
   /** Replaces a credential, unless its user is locked. */
-  put(user: string, name: string, content: KeptContent): Promise<void>
+  put(user: string, name: string, content: KeptContent, origin?: Origin): Promise<void>
   /** Returns true if the credential is unchanged, and only the caller renews it during the next 30 s. */
   hold(kept: Kept): Promise<boolean>
   /** Ends a hold. A credential that was removed meanwhile stays removed. */

@@ -174,7 +174,7 @@ export class Database {
       return result
     } catch (cause) {
       const error = databaseError(cause)
-      if (error instanceof AtelierError) {
+      if (error instanceof AtelierError && error.code !== 'ACCOUNT_REFUSED') {
         this.#failures += 1
         this.#watch?.hurry()
         const isOut = this.#isOpen && error.code === 'DATABASE_UNAVAILABLE'

@@ -13,13 +13,20 @@ const UNAVAILABLE =
 const CONNECTION_WORDS =
   /^(Connection terminated|timeout e|Query read timeout|Client (has|was) |Cannot use a pool|The server does not support SSL)/
 
+/** The SQLSTATE of `atelier.require_access`. */
+const ACCESS_ENDED = 'AT001'
+
 /**
- * Converts an error to DISK_FULL or DATABASE_UNAVAILABLE with the original as its cause, or returns
+ * Converts an error to ACCOUNT_REFUSED, DISK_FULL or DATABASE_UNAVAILABLE with the original as its cause, or returns
  * it unchanged.
  */
 export function databaseError(error: unknown): unknown {
   if (error instanceof AtelierError) return error
   const code = systemCode(error)
+  if (code === ACCESS_ENDED) {
+    const message = 'Your access ended during this request. Sign in again.'
+    return new AtelierError('ACCOUNT_REFUSED', message, { cause: error })
+  }
   if (code === '53100') {
     const message =
       "The disk of Atelier's database is full. An administrator must free some space there."

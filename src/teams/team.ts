@@ -1,3 +1,4 @@
+import type { Origin } from '../audit/audit-event.ts'
 import type { TeamOrder, TeamReport } from '../launcher/service/team-folders.ts'
 
 /** The file that marks the directory of team folders, for programs that do not know the configuration. */
@@ -44,10 +45,15 @@ export interface TeamStore {
   /** Returns the team with this name, or all teams. */
   list(name?: string): Promise<readonly Team[]>
   /** Returns false if the team exists. */
-  insert(name: string, members: readonly Member[], isAdopting: boolean): Promise<boolean>
+  insert(
+    name: string,
+    members: readonly Member[],
+    isAdopting: boolean,
+    origin?: Origin,
+  ): Promise<boolean>
   remove(name: string): Promise<void>
   /** Returns false, and changes nothing, if the team would lose its last owner. */
-  setMember(name: string, member: Member): Promise<boolean>
+  setMember(name: string, member: Member, origin?: Origin): Promise<boolean>
   /** Returns false, and changes nothing, if the member is the last owner. */
   removeMember(name: string, member: string): Promise<boolean>
   /** Returns false if another node was faster, or the member has changed. */

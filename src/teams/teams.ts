@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import type { Origin } from '../audit/audit-event.ts'
 import { AtelierError } from '../errors.ts'
 import type { TeamOrder, TeamReport } from '../launcher/service/team-folders.ts'
 import { type AdoptionPlan, planAdoption } from './adoption.ts'
@@ -19,6 +20,7 @@ export interface TeamUser {
   readonly isAdministrator: boolean
   /** Called if only that power allows the request. */
   readonly usesPower: () => void
+  readonly origin?: Origin | undefined
 }
 
 /** Creates teams and changes their members. Users who are no members get TEAM_NOT_FOUND. */
@@ -57,7 +59,7 @@ export class Teams {
     if ((await store.list(name)).length > 0) throw new AtelierError('TEAM_EXISTS')
     const operation = user.isAdministrator ? 'adopt' : 'create'
     await orderNow(this.#deps, { operation, name, requester: requesterOf(owner) })
-    if (!(await store.insert(name, [owner], user.isAdministrator)))
+    if (!(await store.insert(name, [owner], user.isAdministrator, user.origin)))
       throw new AtelierError('TEAM_EXISTS')
   }
 
@@ -99,7 +101,9 @@ export class Teams {
       throw new AtelierError('BAD_REQUEST', `${who} is not in the list of members.`)
     if (role !== null && others.length >= MAX_MEMBERS)
       refuse(`A team has at most ${MAX_MEMBERS} members. Add a group instead.`)
-    if (!(await (member ? store.setMember(name, member) : store.removeMember(name, who)))) {
+    if (
+      !(await (member ? store.setMember(name, member, user.origin) : store.removeMember(name, who)))
+    ) {
       const subject = changed === user.name ? 'You are' : `${changed} is`
       refuse(`${subject} the only owner. Make another member an owner first.`)
     }

@@ -388,3 +388,12 @@ t.test('revoked tokens close their connections, and not those of browsers', asyn
   signIns.closeByToken('ann')
   t.strictSame(ended, ['token'])
 })
+
+t.test('a sign-in that ends during the lookup of its account admits no visitor', async (t) => {
+  const of = async (user: string): Promise<AccountAdmission> => {
+    await signIns.signOutEverywhere(user)
+    return { admitted: true, role: 'user' }
+  }
+  const signIns: SignIns = new World({ accounts: { of, check: of } }).signIns
+  t.equal(await signIns.visitor(asking(await signIns.begin('bob', false))), undefined)
+})

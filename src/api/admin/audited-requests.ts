@@ -44,7 +44,7 @@ export function auditedRequests(
     const isRead = operation.method === 'get'
     const isListed = operation.administrators && (!isRead || operation.audited)
     let power: { readonly owner: string | undefined } | undefined
-    ctx.state.origin = originOf(deps, ctx)
+    ctx.state.origin = { ...originOf(deps, ctx), access: ctx.state.access }
     ctx.state.record = (event) => recordRequest(deps, ctx, event)
     ctx.state.usesPower = (owner) => (power = { owner })
     const record = (action: AuditEvent['action'], result: string | number) => {

@@ -172,7 +172,7 @@ export function credentialRoutes(api: Api, deps: CredentialDeps): void {
     return { status: 200, body: { url } }
   })
 
-  api.add('sessions', finishConnection, async ({ user, body, ctx }) => {
+  api.add('sessions', finishConnection, async ({ user, origin, body, ctx }) => {
     const attempt = await attempts.find(body.state, browserOf(ctx))
     if (attempt?.user !== user) {
       throw new AtelierError(
@@ -181,7 +181,7 @@ export function credentialRoutes(api: Api, deps: CredentialDeps): void {
       )
     }
     ctx.append('Set-Cookie', attempts.clear(attempt, isSecure(ctx.req)))
-    await connections.connect(user, await serviceOf(user, attempt.name), attempt, body.code)
+    await connections.connect(user, await serviceOf(user, attempt.name), attempt, body.code, origin)
     recordRequest(deps, ctx, {
       action: 'credential.connected',
       user,

@@ -108,7 +108,13 @@ export function secretRoutes(api: Api, deps: AuditedDeps & { readonly secrets: S
     body?: z.output<typeof secretBody>,
   ) => {
     if (body === undefined) await secrets.remove(owner, name)
-    else await secrets.set(owner, { ...body, name }, Buffer.from(body.valueBase64, 'base64'))
+    else
+      await secrets.set(
+        owner,
+        { ...body, name },
+        Buffer.from(body.valueBase64, 'base64'),
+        ctx.state['origin'],
+      )
     recordRequest(deps, ctx, {
       action: body ? 'credential.secret-set' : 'credential.secret-deleted',
       ...(owner.user !== null && { user: owner.user }),

@@ -137,13 +137,13 @@ export function scheduleRoutes(api: Api, deps: ScheduleDeps & AuditedDeps): void
     }
   })
 
-  api.add('jobs', createSchedule, async ({ user, body, headers, ctx }) => {
+  api.add('jobs', createSchedule, async ({ user, origin, body, headers, ctx }) => {
     const key = headers['idempotency-key']
     const once = key === undefined ? undefined : { key, fingerprint: fingerprintOf(body) }
     if (body.request.cluster !== null || body.request.options !== null) {
       await checkChoice(user, 'jobs', body.request, deps)
     }
-    const schedule = await schedules.createSchedule(user, body, once)
+    const schedule = await schedules.createSchedule(user, body, once, origin)
     recordRequest(deps, ctx, { action: 'schedule.created', user, details: detailsOf(schedule) })
     return {
       status: 201,
@@ -172,7 +172,7 @@ export function scheduleRoutes(api: Api, deps: ScheduleDeps & AuditedDeps): void
       }
       await checkChoice(user, 'jobs', wanted, deps)
     }
-    const changed = await schedules.changeSchedule(owner, request.params.id, body)
+    const changed = await schedules.changeSchedule(owner, request.params.id, body, request.origin)
     const details = { ...detailsOf(changed), fields: Object.keys(body) }
     recordRequest(deps, request.ctx, { action: 'schedule.changed', user: owner, details })
     return { status: 200, body: shownTo(request, changed) }

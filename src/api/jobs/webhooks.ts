@@ -82,13 +82,13 @@ export function webhookRoutes(
   { workbenchJobs, deliveries, webhookSecrets }: WebhookDeps,
 ): void {
   // Requires "jobs" instead of "read": the secret allows forging webhooks.
-  api.add('jobs', getWebhookSecret, async ({ user }) => {
-    const [secret] = await webhookSecrets.of(user)
+  api.add('jobs', getWebhookSecret, async ({ user, origin }) => {
+    const [secret] = await webhookSecrets.of(user, origin)
     return { status: 200, body: { secret: shownSecret(secret) } }
   })
 
-  api.add('jobs', replaceWebhookSecret, async ({ user, record }) => {
-    const [secret] = await webhookSecrets.replace(user)
+  api.add('jobs', replaceWebhookSecret, async ({ user, origin, record }) => {
+    const [secret] = await webhookSecrets.replace(user, origin)
     record?.({ action: 'user.webhook-secret-replaced', user })
     return { status: 201, body: { secret: shownSecret(secret) } }
   })

@@ -87,8 +87,8 @@ export function mailRoutes(
     }
   })
 
-  api.add('jobs', chooseMail, async ({ user, body }) => {
-    await store.mute(user, body.muted)
+  api.add('jobs', chooseMail, async ({ user, origin, body }) => {
+    await store.mute(user, body.muted, origin)
     return { status: 204 }
   })
 }

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import { Stream } from 'node:stream'
 import type { Context, Middleware, Next } from 'koa'
-import type { AuditEvent, Origin } from '../../audit/audit-event.ts'
+import type { AccessCheck, AuditEvent, Origin } from '../../audit/audit-event.ts'
 import type { ApiTokens } from '../../auth/api-tokens.ts'
 import { isBearer, isOurBearer, readSessionBearer } from '../../auth/bearer.ts'
 import type { PageKeys } from '../../auth/page-keys.ts'
@@ -10,6 +10,7 @@ import type { AccountCache, Role } from '../../auth/account-access.ts'
 import { type Scope, SCOPES } from '../../auth/api-token.ts'
 import { SESSION_SCOPES, type SessionTokens } from '../../auth/credentials.ts'
 import type { HeldRoles } from '../../auth/roles/roles.ts'
+import type { UserAccess } from '../../auth/users/user-access.ts'
 import { BY_OPERATOR } from '../../auth/users/user.ts'
 import type { Right } from '../../config/tables/roles-table.ts'
 import { AtelierError } from '../../errors.ts'
@@ -42,7 +43,9 @@ export interface SignedIn {
   session: string | null
   /** The owner of a genuine token, also if the owner has no access. `id` is that of an API token. */
   token?: { readonly user: string; readonly id: string | undefined }
-  /** The origin of this request's changes, for the audit log. */
+  /** The access check that this request has passed. */
+  access?: AccessCheck
+  /** The origin of this request's changes, for the audit log and the stores. */
   origin?: Origin | undefined
   /** Records an event with that origin. */
   record?: ((event: AuditEvent) => void) | undefined
@@ -56,7 +59,7 @@ export interface SignedInDeps {
   readonly sessionTokens: Pick<SessionTokens, 'verify' | 'follow'>
   readonly pageKeys: Pick<PageKeys, 'senderOf'>
   /** The current roles of token owners. */
-  readonly accounts: Pick<AccountCache, 'of'>
+  readonly accounts: Pick<AccountCache, 'of'> & Pick<UserAccess, 'accessCheck'>
   /** True for a browser request over TLS. */
   readonly isSecure: (request: IncomingMessage) => boolean
   /** Counts invalid tokens. */
@@ -87,6 +90,7 @@ async function byCookie(ctx: Context, next: Next, deps: SignedInDeps): Promise<v
   const visitor = await signIns.visitor(ctx.req)
   if (visitor === undefined) throw notSignedIn()
   const { user, role, signIn } = visitor
+  ctx.state['access'] = deps.accounts.accessCheck(user)
   if (isByPerson(ctx.req)) signIns.used(signIn)
   const cookie = await signIns.renewal(signIn, isSecure(ctx.req))
   if (cookie !== undefined) ctx.append('Set-Cookie', cookie)
@@ -119,6 +123,8 @@ async function byToken(
   const pass = await passOf(ctx, authorization, deps)
   const { user, scopes, expiresAt, session } = pass
   ctx.state['token'] = { user, id: pass.id } satisfies SignedIn['token']
+  // Before the next wait, during which the token may be revoked.
+  ctx.state['access'] = accounts.accessCheck(user)
   const standing = await accounts.of(user)
   if (!standing.admitted) throw new AtelierError('ACCOUNT_REFUSED', standing.why)
   const rights = rightsOf(standing.role, session === null)

@@ -182,7 +182,12 @@ export function teamRoutes(api: Api, { teams, directory = '' }: TeamRouteDeps): 
   })
 }
 
-function userOf(caller: Caller): TeamUser {
+function userOf(caller: Caller & Pick<SignedIn, 'origin'>): TeamUser {
   const isAdministrator = reachOf(caller) !== undefined
-  return { name: caller.user, isAdministrator, usesPower: () => caller.usesPower?.(undefined) }
+  return {
+    name: caller.user,
+    origin: caller.origin,
+    isAdministrator,
+    usesPower: () => caller.usesPower?.(undefined),
+  }
 }

@@ -1,3 +1,4 @@
+import type { AccessCheck } from '../../audit/audit-event.ts'
 import type { Config } from '../../config.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Log } from '../../log.ts'
@@ -111,6 +112,11 @@ export class UserAccess implements Task {
   /** Returns whether a token that was issued at this time is revoked. It does not depend on any cache of tokens. */
   isRevoked(name: string, issuedAt: Date): boolean {
     return isRevoked(this.#deps.users.get(name), issuedAt)
+  }
+
+  /** Returns what the stores need to repeat an access check. Call it right after the check of a cookie or token. */
+  accessCheck(name: string): AccessCheck {
+    return { user: name, revokedAt: this.#deps.users.get(name)?.revokedAt ?? null }
   }
 
   /**

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
+import type { Origin } from '../../audit/audit-event.ts'
 import type { Audit } from '../../audit/audit-event.ts'
 import {
   codeGrant,
@@ -58,13 +59,19 @@ export class Connections implements Task {
   }
 
   /** Exchanges the code with which the service has sent the user back. */
-  async connect(user: string, [name, table]: Named, attempt: OAuthAttempt, code: string) {
+  async connect(
+    user: string,
+    [name, table]: Named,
+    attempt: OAuthAttempt,
+    code: string,
+    origin?: Origin,
+  ) {
     const tokens = await requestTokens(table, codeGrant(attempt, code))
     if (tokens === undefined) {
       throw new AtelierError('SERVICE_FAILED', `${name} has refused the code. Connect again.`)
     }
     const connection = { ...tokens, service: serviceOf(table), redirectUri: attempt.redirectUri }
-    await this.#deps.store.put(user, name, await this.#contentOf(connection))
+    await this.#deps.store.put(user, name, await this.#contentOf(connection), origin)
   }
 
   /** Revokes the tokens of a connection that was just removed. */

@@ -1,3 +1,5 @@
+import type { Origin } from '../../audit/audit-event.ts'
+
 /** The user or the group whose sessions and jobs get a secret. */
 export type SecretOwner =
   | { readonly user: string; readonly group: null }
@@ -20,7 +22,7 @@ export type StoredSecret = SecretOwner &
 export interface SecretStore {
   /** Returns the secrets of all groups by their names, and then those of a user. */
   list(user: string | null): Promise<readonly StoredSecret[]>
-  put(owner: SecretOwner, form: SecretForm, sealed: string): Promise<void>
+  put(owner: SecretOwner, form: SecretForm, sealed: string, origin?: Origin): Promise<void>
   /** Returns false if there was none. */
   remove(owner: SecretOwner, name: string): Promise<boolean>
 }

@@ -1,3 +1,4 @@
+import type { Origin } from '../../audit/audit-event.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Variables } from '../../jobs/requests/job-variables.ts'
 import type { SecretBox } from './secret-box.ts'
@@ -41,7 +42,7 @@ export class Secrets {
   }
 
   /** Adds or replaces a secret. Throws BAD_REQUEST. */
-  async set(owner: SecretOwner, form: SecretForm, value: Buffer): Promise<void> {
+  async set(owner: SecretOwner, form: SecretForm, value: Buffer, origin?: Origin): Promise<void> {
     const { store, box } = this.#deps
     const others = (await store.list(owner.user)).filter(
       ({ group, name }) => group === owner.group && name !== form.name,
@@ -52,7 +53,7 @@ export class Secrets {
       others.map(({ sealed }) => box.open(sealed)?.length ?? 0),
     )
     if (problem !== undefined) throw new AtelierError('BAD_REQUEST', problem)
-    await store.put(owner, form, box.seal(value))
+    await store.put(owner, form, box.seal(value), origin)
   }
 
   /** Deletes a secret. Throws NOT_FOUND. */

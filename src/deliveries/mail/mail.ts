@@ -1,3 +1,4 @@
+import type { Origin } from '../../audit/audit-event.ts'
 import type { Delivery, QueueStore } from '../delivery.ts'
 
 /** The kinds of mail that users get unless they turn them off. */
@@ -42,7 +43,7 @@ export interface MailStore extends QueueStore<MailDelivery> {
   settingsOf(
     user: string,
   ): Promise<{ readonly muted: readonly WarningKind[]; readonly email: string | null }>
-  mute(user: string, kinds: readonly WarningKind[]): Promise<void>
+  mute(user: string, kinds: readonly WarningKind[], origin?: Origin): Promise<void>
   /** Deletes the mails that are older than 30 days. */
   removeOld(): Promise<void>
 }

@@ -1,3 +1,5 @@
+import type { Origin } from '../../audit/audit-event.ts'
+
 interface KeySource {
   derive(purpose: string): Buffer
 }
@@ -11,9 +13,9 @@ export interface SecretSeeds {
 
 export interface SecretStore {
   /** Returns the user's seeds, and creates one on first use. */
-  of(user: string): Promise<SecretSeeds>
+  of(user: string, origin?: Origin): Promise<SecretSeeds>
   /** Creates a new seed. The previous one stays valid for a day. */
-  replace(user: string): Promise<SecretSeeds>
+  replace(user: string, origin?: Origin): Promise<SecretSeeds>
 }
 
 /**
@@ -31,12 +33,12 @@ export class WebhookSecrets {
    * Returns the user's secrets, 32 bytes each: the current one and, for a day after a replacement,
    * the previous one.
    */
-  async of(user: string): Promise<readonly [Buffer, ...Buffer[]]> {
-    return this.#derived(user, await this.#deps.store.of(user))
+  async of(user: string, origin?: Origin): Promise<readonly [Buffer, ...Buffer[]]> {
+    return this.#derived(user, await this.#deps.store.of(user, origin))
   }
 
-  async replace(user: string): Promise<readonly [Buffer, ...Buffer[]]> {
-    return this.#derived(user, await this.#deps.store.replace(user))
+  async replace(user: string, origin?: Origin): Promise<readonly [Buffer, ...Buffer[]]> {
+    return this.#derived(user, await this.#deps.store.replace(user, origin))
   }
 
   #derived(user: string, { seed, before }: SecretSeeds): readonly [Buffer, ...Buffer[]] {

@@ -1,3 +1,4 @@
+import type { Origin } from '../../audit/audit-event.ts'
 import type { NewJob } from '../job-store.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
 import type { Schedule, ScheduleChoice } from './schedule.ts'
@@ -39,11 +40,16 @@ export interface ScheduleStore {
    * Inserts a schedule, or returns the existing one with this id. Throws LIMIT_REACHED if the user
    * already has `most` schedules; null means unlimited.
    */
-  insert(schedule: NewSchedule, most: number | null): Promise<Schedule>
+  insert(schedule: NewSchedule, most: number | null, origin?: Origin): Promise<Schedule>
   /**
    * Changes the row if it still has this version (compare-and-set); undefined if it was changed.
    */
-  update(id: string, version: number, changes: ScheduleChanges): Promise<Schedule | undefined>
+  update(
+    id: string,
+    version: number,
+    changes: ScheduleChanges,
+    origin?: Origin,
+  ): Promise<Schedule | undefined>
   remove(id: string): Promise<boolean>
   /** Records a job that the owner started manually. */
   ran(id: string, job: string): Promise<void>

@@ -93,7 +93,12 @@ export class Schedules {
    * request's schedule instead. Throws BAD_REQUEST for an invalid time or job request, the errors
    * of submitting such a job, and LIMIT_REACHED.
    */
-  async createSchedule(user: string, wish: ScheduleRequest, once?: Idempotency): Promise<Schedule> {
+  async createSchedule(
+    user: string,
+    wish: ScheduleRequest,
+    once?: Idempotency,
+    origin?: Origin,
+  ): Promise<Schedule> {
     const id = once === undefined ? newId() : idOf(user, once)
     const earlier = once && (await this.#deps.store.get(id))
     if (earlier !== undefined) return earlier
@@ -105,18 +110,23 @@ export class Schedules {
     const nextAt = wish.enabled ? first : null
     const name = wish.name || request.name
     const cron = plainCron(wish.cron)
-    return this.#deps.store.insert({ ...wish, cron, id, user, name, request, nextAt }, most)
+    return this.#deps.store.insert({ ...wish, cron, id, user, name, request, nextAt }, most, origin)
   }
 
   /**
    * Changes a schedule. After a new time or a resume, the next run is in the future. Throws like
    * `createSchedule`.
    */
-  async changeSchedule(user: string, id: string, edit: ScheduleEdit): Promise<Schedule> {
+  async changeSchedule(
+    user: string,
+    id: string,
+    edit: ScheduleEdit,
+    origin?: Origin,
+  ): Promise<Schedule> {
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       const schedule = await this.getSchedule(user, id)
       const changes = await this.#changes(schedule, edit)
-      const changed = await this.#deps.store.update(id, schedule.version, changes)
+      const changed = await this.#deps.store.update(id, schedule.version, changes, origin)
       if (changed !== undefined) return changed
       await delay(Math.random() * 10 * attempt)
     }

@@ -12,6 +12,7 @@ t.test("a page that is not Atelier's own lacks the rights of an administrator", 
         renewal: async () => undefined,
         follow: () => () => undefined,
       },
+      accounts: { accessCheck: () => undefined },
       pageKeys: { senderOf: () => sender },
       isSecure: () => true,
     } as unknown as SignedInDeps

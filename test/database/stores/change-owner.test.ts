@@ -1,11 +1,21 @@
 import pg from 'pg'
 import t, { type Test } from 'tap'
+import type { Origin } from '../../../src/audit/audit-event.ts'
 import type { Database, Transaction } from '../../../src/database/connect.ts'
+import { PostgresAcceptedTerms } from '../../../src/database/stores/auth/accepted-terms.ts'
+import { PostgresApiTokens } from '../../../src/database/stores/auth/api-tokens.ts'
+import { keptStore } from '../../../src/database/stores/credentials/credential-stores.ts'
+import { secretStore } from '../../../src/database/stores/credentials/secret-store.ts'
+import { PostgresMailStore } from '../../../src/database/stores/deliveries/mail-store.ts'
+import { PostgresWebhookSecrets } from '../../../src/database/stores/deliveries/webhook-secrets.ts'
 import { PostgresJobStore } from '../../../src/database/stores/jobs/job-store.ts'
 import { PostgresScheduleStore } from '../../../src/database/stores/jobs/schedule-store.ts'
 import { PostgresSessionStore } from '../../../src/database/stores/sessions/session-store.ts'
+import { teamStore } from '../../../src/database/stores/teams/team-store.ts'
 import { PERSONAL_TABLES } from '../../../src/database/stores/users/personal-tables.ts'
 import { PostgresUserChanges } from '../../../src/database/stores/users/user-changes.ts'
+import { PostgresUserStore } from '../../../src/database/stores/users/user-store.ts'
+import type { AtelierError } from '../../../src/errors.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'
 import { until } from '../../fixtures/until.ts'
 import { newJob, newSchedule } from '../../jobs/schedules/fixtures/schedules.ts'
@@ -18,6 +28,7 @@ async function reset() {
   await database.query(`
     delete from atelier.sessions; delete from atelier.session_history; delete from atelier.jobs;
     delete from atelier.schedules; delete from atelier.api_tokens; delete from atelier.secrets; delete from atelier.users;
+    delete from atelier.kept_credentials; delete from atelier.webhook_secrets; delete from atelier.teams;
     insert into atelier.users (user_name, uid) values ('ann', 1001), ('bob', 1002);
     insert into atelier.api_tokens (id, user_name, name, scopes, token_hash) values ('token', 'ann', 'ci', '{read}', 'x');
     insert into atelier.secrets (user_name, name, sealed, is_file, is_automatic) values ('ann', 'KEY', 'x', false, true);
@@ -50,7 +61,7 @@ const SESSION = {
   profile: null,
 } as const
 
-/** The ways to start work. Each resolves to whether the work has started. */
+/** The ways to start work without an access check in the statement, as tasks and nodes of release 0.4.0 do. Each resolves to whether the work has started. */
 const STARTS: Readonly<
   Record<string, (database: Transaction, schedule: Schedule) => Promise<boolean>>
 > = {
@@ -258,6 +269,150 @@ t.test("an administrator's lock at any step of a rename is not lost", async (t) 
   }
   t.strictSame([...locked], ['anna', 'ann'], 'it comes before or after the rename')
 })
+
+/** A request that has passed its access check before any change of ann. */
+const origin: Origin = { actor: 'ann', means: 'token', access: { user: 'ann', revokedAt: null } }
+const submit = (database: Transaction, from = origin) =>
+  new PostgresJobStore({ database }).insert(
+    { ...newJob({ id: 'new', user: 'ann' }), origin: from },
+    5,
+  )
+const OWNER = { name: 'ann', id: 1001, role: 'owner', isAbsent: false } as const
+
+/** All that a request can store under the name of its user. */
+const REQUESTS: Readonly<Record<string, (database: Transaction) => Promise<unknown>>> = {
+  'a job': submit,
+  'a session': (database) =>
+    new PostgresSessionStore({ database }).insert({ ...SESSION, origin }, 5),
+  'a restart': (database) =>
+    new PostgresSessionStore({ database }).restart('ended', 1, 'n1', undefined, origin),
+  'a schedule': (database) =>
+    new PostgresScheduleStore({ database }).insert(
+      newSchedule({ id: 'new', user: 'ann' }),
+      5,
+      origin,
+    ),
+  'a change of a schedule': (database) =>
+    new PostgresScheduleStore({ database }).update('nightly', 1, { enabled: true }, origin),
+  'a token': (database) =>
+    new PostgresApiTokens({ database }).insert({
+      id: 'new',
+      user: 'ann',
+      name: 'new',
+      scopes: ['read'],
+      hash: Buffer.from('y'),
+      expiresInDays: 1,
+      origin,
+    }),
+  'a secret': (database) =>
+    secretStore(database).put(
+      { user: 'ann', group: null },
+      { name: 'NEW', isFile: false, isAutomatic: true },
+      'x',
+      origin,
+    ),
+  'a connection': (database) =>
+    keptStore(database).put('ann', 'git', { sealed: 'x', renewAt: null, endsAt: null }, origin),
+  'the first webhook secret': (database) =>
+    new PostgresWebhookSecrets({ database }).of('ann', origin),
+  'another webhook secret': (database) =>
+    new PostgresWebhookSecrets({ database }).replace('ann', origin),
+  'accepted terms': (database) =>
+    new PostgresAcceptedTerms({ database }).accept('ann', '1', origin),
+  'muted mails': (database) => new PostgresMailStore({ database }).mute('ann', [], origin),
+  'a team': (database) => teamStore(database).insert('new', [OWNER], false, origin),
+  'a membership': (database) => teamStore(database).setMember('lab', OWNER, origin),
+}
+
+const outcomeOf = (request: Promise<unknown>) =>
+  request.then(
+    () => 'stored',
+    (error: AtelierError) => error.code,
+  )
+const lock = (changes: PostgresUserChanges) => changes.lock('ann', 'boss', null)
+
+for (const [name, change] of Object.entries({ ...CHANGES, lock })) {
+  t.test(`a request that arrives during the ${name} waits, and is refused`, async (t) => {
+    const failures = database.failures
+    for (const [kind, request] of Object.entries(REQUESTS)) {
+      await reset()
+      await teamStore(database).insert('lab', [{ ...OWNER, name: 'bob' }], false)
+      const { isChanged, other } = await during(change, 1, () => outcomeOf(request(database)))
+      t.strictSame([isChanged, other], [true, 'ACCOUNT_REFUSED'], kind)
+    }
+    t.equal(database.failures, failures, 'a refusal is no failure of the database')
+  })
+}
+
+t.test('a request is stored while its user has access', async (t) => {
+  for (const [kind, request] of Object.entries(REQUESTS)) {
+    await reset()
+    t.equal(await outcomeOf(request(database)), 'stored', kind)
+  }
+})
+
+for (const [name, change] of Object.entries(CHANGES)) {
+  t.test(`the ${name} waits for a request's job, and is refused`, async (t) => {
+    await reset()
+    const { open, commit } = await begin(t)
+    await submit(open)
+    const changing = change(new PostgresUserChanges({ database }))
+    await untilDoneOrBlocked(changing)
+    await commit()
+    t.strictSame([await changing, await countLeft()], [undefined, 4])
+  })
+}
+
+t.test('a lock cancels a job that has not committed when the lock begins', async (t) => {
+  const starts = {
+    'a request': (open: Transaction) => submit(open),
+    'a schedule': STARTS["a schedule's run"],
+  }
+  for (const [kind, start] of Object.entries(starts)) {
+    const schedule = await reset()
+    const { open, commit } = await begin(t)
+    await start?.(open, schedule)
+    const locking = lock(new PostgresUserChanges({ database }))
+    await untilDoneOrBlocked(locking)
+    await commit()
+    await locking
+    t.strictSame(
+      await database.query(`select desired, reason from atelier.jobs where id = 'new'`),
+      [{ desired: 'stopped', reason: 'Canceled because an administrator locked its owner.' }],
+      kind,
+    )
+  }
+})
+
+t.test(
+  "a name's next owner can submit, and the earlier owner's request still cannot",
+  async (t) => {
+    await reset()
+    await new PostgresUserChanges({ database }).release('ann', 'bob', 'ann:former-1')
+    const { revokedAt } = await new PostgresUserStore({ database }).noteUse('ann', { uid: 1003 })
+    t.equal(await outcomeOf(submit(database)), 'ACCOUNT_REFUSED')
+    t.equal(
+      await outcomeOf(submit(database, { ...origin, access: { user: 'ann', revokedAt } })),
+      'stored',
+    )
+    const entries = await database.query(`select from atelier.audit_inbox where details ? 'access'`)
+    t.equal(entries.length, 0, 'the check stays out of the audit log')
+  },
+)
+
+t.test(
+  'requests of one user do not wait for each other, and a sign-in does not wait for them',
+  async (t) => {
+    await reset()
+    const { open, commit } = await begin(t)
+    await submit(open)
+    await t.resolves(new PostgresWebhookSecrets({ database }).replace('ann', origin))
+    await t.resolves(
+      new PostgresUserStore({ database }).noteUse('ann', { uid: 1001, signedInBy: 'pam' }),
+    )
+    await commit()
+  },
+)
 
 t.test('a rename to a name with an owner changes nothing', async (t) => {
   for (const owner of ['uid = 1003', `subject = 'someone'`, 'locked_at = now()']) {

@@ -11,5 +11,5 @@ export function originSetting(parameter: number): string {
 
 /** Returns the value of the parameter of `originSetting`. */
 export function originValue(origin: Origin | undefined): string {
-  return origin === undefined ? '' : JSON.stringify(keptDetails(origin))
+  return origin === undefined ? '' : JSON.stringify(keptDetails({ ...origin, access: undefined }))
 }

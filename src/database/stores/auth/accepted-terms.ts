@@ -1,6 +1,8 @@
+import type { Origin } from '../../../audit/audit-event.ts'
 import type { AcceptedTerms } from '../../../auth/terms.ts'
 import { storableText } from '../../storable-text.ts'
 import { PostgresStore } from '../postgres-store.ts'
+import { accessValue } from '../users/access-check.ts'
 
 export class PostgresAcceptedTerms extends PostgresStore implements AcceptedTerms {
   async versionOf(user: string): Promise<string | null> {
@@ -11,12 +13,12 @@ export class PostgresAcceptedTerms extends PostgresStore implements AcceptedTerm
     return row?.accepted_terms ?? null
   }
 
-  async accept(user: string, version: string): Promise<boolean> {
+  async accept(user: string, version: string, origin?: Origin): Promise<boolean> {
     const rows = await this.database.query(
-      `insert into atelier.users (user_name, accepted_terms) values ($1, $2)
+      `insert into atelier.users (user_name, accepted_terms) select $1, $2 where atelier.require_access($3)
        on conflict (user_name) do update set accepted_terms = $2 where users.accepted_terms is distinct from $2
        returning user_name`,
-      [user, version].map(storableText),
+      [storableText(user), storableText(version), accessValue(origin)],
     )
     return rows.length > 0
   }

@@ -4,6 +4,7 @@ import { sendHint } from '../../hints.ts'
 import { originSetting, originValue } from '../audit/origin-setting.ts'
 import { storableText } from '../../storable-text.ts'
 import { PostgresStore } from '../postgres-store.ts'
+import { accessValue } from '../users/access-check.ts'
 
 export class PostgresApiTokens extends PostgresStore implements ApiTokenStore {
   /** Stores a token, and deletes tokens that expired more than 30 days ago. */
@@ -12,7 +13,8 @@ export class PostgresApiTokens extends PostgresStore implements ApiTokenStore {
     const [row] = await this.database.query<ApiToken & { readonly origin: string }>(
       `with purged as (delete from atelier.api_tokens where expires_at < now() - interval '30 days')
        insert into atelier.api_tokens (id, user_name, name, scopes, token_hash, expires_at)
-       values ($1, $2, $3, $4, $5, now() + $6 * interval '1 day') returning ${COLUMNS}, ${originSetting(7)}`,
+       select $1, $2, $3, $4, $5, now() + $6 * interval '1 day' where atelier.require_access($8)
+       returning ${COLUMNS}, ${originSetting(7)}`,
       [
         id,
         storableText(user),
@@ -21,6 +23,7 @@ export class PostgresApiTokens extends PostgresStore implements ApiTokenStore {
         hash,
         expiresInDays,
         originValue(origin),
+        accessValue(origin),
       ],
     )
     if (row === undefined) throw new Error('the insert returned no API token')

@@ -2,6 +2,7 @@ import type { KeyStore, StoredKey } from '../../../credentials/issuer/signing-ke
 import type { Kept, KeptContent, KeptStore } from '../../../credentials/kept-credentials.ts'
 import type { Database } from '../../connect.ts'
 import { storableText } from '../../storable-text.ts'
+import { accessValue } from '../users/access-check.ts'
 
 /** Stores the signing keys that the cluster key with this fingerprint has sealed. A new cluster key ends all others. */
 export function signingKeyStore(database: Pick<Database, 'query'>, fingerprint: string): KeyStore {
@@ -64,15 +65,17 @@ export function keptStore(database: Pick<Database, 'query'>): KeptStore {
         [name],
       ),
 
-    async put(user, name, content) {
+    async put(user, name, content, origin) {
       await changes(
         `insert into atelier.kept_credentials (user_name, name, sealed, renew_at, ends_at, keep_alive_at) select $1, $2, $3, $4, $5, $6
-         where not exists (select from atelier.users where user_name = $1 and locked_at is not null)
+         where atelier.require_access($7)
+           and not exists (select from atelier.users where user_name = $1 and locked_at is not null)
          on conflict (user_name, name) do update set id = excluded.id, sealed = $3, renew_at = $4, ends_at = $5,
            keep_alive_at = $6, created_at = now(), held_until = null`,
         storableText(user),
         name,
         ...values(content),
+        accessValue(origin),
       )
     },
 

@@ -1,6 +1,7 @@
 import type { SecretOwner, SecretStore, StoredSecret } from '../../../credentials/secrets/secret.ts'
 import type { Database } from '../../connect.ts'
 import { storableText } from '../../storable-text.ts'
+import { accessValue } from '../users/access-check.ts'
 
 /** Stores the secrets of users and groups. */
 export function secretStore(database: Pick<Database, 'query'>): SecretStore {
@@ -16,11 +17,12 @@ export function secretStore(database: Pick<Database, 'query'>): SecretStore {
         [user && storableText(user)],
       ),
 
-    async put(owner, { name, isFile, isAutomatic }, sealed) {
+    async put(owner, { name, isFile, isAutomatic }, sealed, origin) {
       await database.query(
-        `insert into atelier.secrets (${columnOf(owner)}, name, sealed, is_file, is_automatic) values ($1, $2, $3, $4, $5)
+        `insert into atelier.secrets (${columnOf(owner)}, name, sealed, is_file, is_automatic)
+         select $1, $2, $3, $4, $5 where atelier.require_access($6)
          on conflict (${columnOf(owner)}, name) do update set sealed = $3, is_file = $4, is_automatic = $5, changed_at = now()`,
-        [nameOf(owner), name, sealed, isFile, isAutomatic],
+        [nameOf(owner), name, sealed, isFile, isAutomatic, accessValue(origin)],
       )
     },
 

@@ -1,8 +1,10 @@
+import type { Origin } from '../../../audit/audit-event.ts'
 import type { Lapse } from '../../../credentials/connections/lapse-mail.ts'
 import type { MailDelivery, MailStore, WarningKind } from '../../../deliveries/mail/mail.ts'
 import { storableText } from '../../storable-text.ts'
 import { PostgresQueueStore, QUEUE_COLUMNS } from './queue-store.ts'
 import { IS_ERASED } from '../users/user-row.ts'
+import { accessValue } from '../users/access-check.ts'
 
 const SHOWN_MAILS = 20
 
@@ -46,11 +48,11 @@ export class PostgresMailStore extends PostgresQueueStore<MailDelivery> implemen
     return { muted: row?.muted ?? [], email: row?.email ?? null }
   }
 
-  async mute(user: string, kinds: readonly WarningKind[]): Promise<void> {
-    await this.database.query('update atelier.users set muted_mail = $2 where user_name = $1', [
-      user,
-      kinds,
-    ])
+  async mute(user: string, kinds: readonly WarningKind[], origin?: Origin): Promise<void> {
+    await this.database.query(
+      'update atelier.users set muted_mail = $2 where user_name = $1 and atelier.require_access($3)',
+      [user, kinds, accessValue(origin)],
+    )
   }
 
   async removeOld(): Promise<void> {

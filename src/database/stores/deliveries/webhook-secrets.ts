@@ -1,19 +1,21 @@
 import { randomBytes } from 'node:crypto'
+import type { Origin } from '../../../audit/audit-event.ts'
 import type { SecretSeeds, SecretStore } from '../../../deliveries/webhooks/webhook-secrets.ts'
 import { storableText } from '../../storable-text.ts'
 import { PostgresStore } from '../postgres-store.ts'
+import { accessValue } from '../users/access-check.ts'
 
 export class PostgresWebhookSecrets extends PostgresStore implements SecretStore {
-  async of(user: string): Promise<SecretSeeds> {
-    return (await this.#find(user)) ?? (await this.#make(user))
+  async of(user: string, origin?: Origin): Promise<SecretSeeds> {
+    return (await this.#find(user)) ?? (await this.#make(user, origin))
   }
 
-  async replace(user: string): Promise<SecretSeeds> {
+  async replace(user: string, origin?: Origin): Promise<SecretSeeds> {
     const [row] = await this.database.query<SecretSeeds>(
-      `insert into atelier.webhook_secrets as old (user_name, seed) values ($1, $2)
+      `insert into atelier.webhook_secrets as old (user_name, seed) select $1, $2 where atelier.require_access($3)
        on conflict (user_name) do update
        set seed = excluded.seed, seed_before = old.seed, made_at = now() returning ${SEEDS}`,
-      [storableText(user), newSeed()],
+      [storableText(user), newSeed(), accessValue(origin)],
     )
     if (row === undefined) throw new Error('the update returned no webhook seed')
     return row
@@ -27,10 +29,11 @@ export class PostgresWebhookSecrets extends PostgresStore implements SecretStore
     return row
   }
 
-  async #make(user: string): Promise<SecretSeeds> {
+  async #make(user: string, origin: Origin | undefined): Promise<SecretSeeds> {
     await this.database.query(
-      'insert into atelier.webhook_secrets (user_name, seed) values ($1, $2) on conflict do nothing',
-      [storableText(user), newSeed()],
+      `insert into atelier.webhook_secrets (user_name, seed) select $1, $2 where atelier.require_access($3)
+       on conflict do nothing`,
+      [storableText(user), newSeed(), accessValue(origin)],
     )
     const made = await this.#find(user)
     if (made === undefined) throw new Error('the new webhook seed is missing')

@@ -17,16 +17,19 @@ import { takeBackJob } from './job-take-back.ts'
 import { originSetting, originValue } from '../audit/origin-setting.ts'
 import { storableText } from '../../storable-text.ts'
 import { StoreWithVariables } from './variable-rows.ts'
+import { accessValue } from '../users/access-check.ts'
 
 const KEY_LIFE = "interval '24 hours'"
 const LIVING = "state not in ('Finished', 'Failed', 'Killed', 'Canceled')"
 /**
  * Checks the node in the statement itself, with a lock, so that a draining node gets no job that
  * was placed a moment earlier. On a node with a deadline, a job can wait for the end of the drain.
+ * The check of `access` comes first, so that the node is not locked while that check waits.
  */
-const nodeOf = (name: string): string => `with node as materialized (
+const nodeOf = (name: string, access = 'null'): string => `with
+  access as materialized (select atelier.require_access(${access})), node as materialized (
   select (draining and deadline is null) or left_at is not null or lost_at is not null as closed
-  from atelier.nodes where name = ${name} for share)`
+  from atelier.nodes, access where name = ${name} for share of nodes)`
 const ONCE = 'on conflict (user_name, idempotency_key) where idempotency_key is not null do nothing'
 
 /** The result of an insert with a limit: the new row, or none, and the previous number of jobs. */
@@ -214,10 +217,10 @@ export class PostgresJobStore extends StoreWithVariables implements JobStore {
   ): Promise<WorkbenchJob | undefined> {
     const [key = null, fingerprint = null] = marks
     const columns = newJobColumns(this.variables.stored(job), { key, fingerprint })
-    const places = columns.map(({ type }, place) => `$${place + 5}::${type}`)
+    const places = columns.map(({ type }, place) => `$${place + 6}::${type}`)
     const [row] = await this.database.query<CountedRow>(
-      `${nodeOf('$1')},
-         used as materialized (select case when $3::int is not null then atelier.count_jobs($2) + ${furtherTasks(job)} end as count),
+      `${nodeOf('$1', '$5')},
+         used as materialized (select case when $3::int is not null then atelier.count_jobs($2) + ${furtherTasks(job)} end as count from access),
          inserted as (
            insert into atelier.jobs (${columns.map(({ name }) => name).join(', ')})
            select ${places.join(', ')} from used
@@ -230,6 +233,7 @@ export class PostgresJobStore extends StoreWithVariables implements JobStore {
         storableText(job.user),
         maxUnfinished,
         originValue(job.origin),
+        accessValue(job.origin),
         ...columns.map(({ value }) => value),
       ],
     )

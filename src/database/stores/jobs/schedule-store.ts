@@ -1,3 +1,4 @@
+import type { Origin } from '../../../audit/audit-event.ts'
 import { AtelierError } from '../../../errors.ts'
 import type { NewJob } from '../../../jobs/job-store.ts'
 import type {
@@ -14,6 +15,7 @@ import { storableText } from '../../storable-text.ts'
 import { StoreWithVariables } from './variable-rows.ts'
 import { runTick } from './tick-statement.ts'
 import { LAST_JOBS, NOTE_SKIP } from './schedule-runs.ts'
+import { accessValue } from '../users/access-check.ts'
 
 /** The database's current time: that of the statement, not of its transaction. */
 const NOW = 'clock_timestamp()'
@@ -49,18 +51,22 @@ export class PostgresScheduleStore extends StoreWithVariables implements Schedul
     return row?.id
   }
 
-  async insert({ id, user, ...choice }: NewSchedule, most: number | null): Promise<Schedule> {
+  async insert(
+    { id, user, ...choice }: NewSchedule,
+    most: number | null,
+    origin?: Origin,
+  ): Promise<Schedule> {
     const columns = this.#columns(choice)
     const [row] = await this.database.query<ScheduleRow & { readonly used: number | null }>(
       `with used as materialized (
-         select case when $3::int is not null then atelier.count_schedules($2) end as count),
+         select case when $3::int is not null then atelier.count_schedules($2) end as count where atelier.require_access($4)),
        inserted as (
          insert into atelier.schedules (id, user_name, ${columns.map(([name]) => name).join(', ')})
-         select $1, $2, ${columns.map(([name], place) => `$${place + 4}::${typeOf(name)}`).join(', ')}
+         select $1, $2, ${columns.map(([name], place) => `$${place + 5}::${typeOf(name)}`).join(', ')}
          from used where coalesce(count < $3::int, true)
          on conflict (id) do nothing returning *)
        select inserted.*, used.count as used from used left join inserted on true`,
-      [id, storableText(user), most, ...columns.map(([, value]) => value)],
+      [id, storableText(user), most, accessValue(origin), ...columns.map(([, value]) => value)],
     )
     if (isRow(row)) return this.#hinted(row)
     const earlier = await this.get(id)
@@ -72,9 +78,10 @@ export class PostgresScheduleStore extends StoreWithVariables implements Schedul
     id: string,
     version: number,
     changes: ScheduleChanges,
+    origin?: Origin,
   ): Promise<Schedule | undefined> {
     const columns = this.#columns(changes)
-    const assigned = columns.map(([name], place) => `${name} = $${place + 3}`)
+    const assigned = columns.map(([name], place) => `${name} = $${place + 4}`)
     // A delay of a tick at the old time must not affect ticks at the new time.
     if (changes.nextAt !== undefined) {
       assigned.push('held_until = null', 'attempts = 0', 'last_problem = null')
@@ -82,8 +89,8 @@ export class PostgresScheduleStore extends StoreWithVariables implements Schedul
     }
     const [row] = await this.database.query<ScheduleRow>(
       `update atelier.schedules set ${['version = version + 1', ...assigned].join(', ')}
-       where id = $1 and version = $2 returning *, ${LAST_JOBS}`,
-      [storableText(id), version, ...columns.map(([, value]) => value)],
+       where id = $1 and version = $2 and atelier.require_access($3) returning *, ${LAST_JOBS}`,
+      [storableText(id), version, accessValue(origin), ...columns.map(([, value]) => value)],
     )
     return row && this.#hinted(row)
   }

@@ -20,15 +20,18 @@ import { SKIPPED_VERSIONS, takeBackSession } from './session-take-back.ts'
 import { originSetting, originValue } from '../audit/origin-setting.ts'
 import { storable, storableText } from '../../storable-text.ts'
 import { PostgresStore } from '../postgres-store.ts'
+import { accessValue } from '../users/access-check.ts'
 
 const KEY_LIFE = "interval '24 hours'"
 /**
  * Checks the node in the statement itself, with a lock, so that a draining node gets no session
  * that was placed a moment earlier. A node with a deadline accepts sessions until then.
+ * The check of `access` comes first, so that the node is not locked while that check waits.
  */
-const nodeOf = (name: string, evenIfDrained = 'false'): string => `with node as materialized (
+const nodeOf = (name: string, access: string, evenIfDrained = 'false'): string => `with
+  access as materialized (select atelier.require_access(${access})), node as materialized (
   select (draining and coalesce(deadline <= now(), true) and not ${evenIfDrained})
-    or left_at is not null or lost_at is not null as closed from atelier.nodes where name = ${name} for share)`
+    or left_at is not null or lost_at is not null as closed from atelier.nodes, access where name = ${name} for share of nodes)`
 const stoppedFor = (code: StopCode): string =>
   `coded_stop_reason @> jsonb_build_object('code', '${code}', 'sentence', stop_reason)`
 const FOR_MAINTENANCE = stoppedFor('maintenance')
@@ -194,9 +197,9 @@ export class PostgresSessionStore extends PostgresStore implements SessionStore 
     const granted = [profile, limits ?? null, cluster, options ?? null]
     const capacity = this.#capacityIn(cluster)
     const [row] = await this.database.query<InsertedRow>(
-      `${nodeOf('$3')},
+      `${nodeOf('$3', '$16')},
          used as materialized (select case when $4::int is not null then atelier.count_sessions($5) end as count,
-           atelier.reached_capacity($1, $3, $12, $13) as reached),
+           atelier.reached_capacity($1, $3, $12, $13) as reached from access),
          restarted as (
            update atelier.sessions set
              node = $3, epoch = epoch + 1, version = version + 1, desired = 'running',
@@ -232,6 +235,7 @@ export class PostgresSessionStore extends PostgresStore implements SessionStore 
         capacity.node,
         storable(grant?.app ?? null),
         storable(failed ?? null),
+        accessValue(origin),
       ],
     )
     if (row?.id) return this.#hint([row])[0]
@@ -333,9 +337,9 @@ export class PostgresSessionStore extends PostgresStore implements SessionStore 
     ]
     const capacity = this.#capacityIn(cluster)
     const [row] = await this.database.query<InsertedRow>(
-      `${nodeOf('$8', '$14::boolean')},
+      `${nodeOf('$8', '$21', '$14::boolean')},
          used as materialized (select case when $13::int is not null then atelier.count_sessions($2) end as count,
-           atelier.reached_capacity($1, $8, $18, $19) as reached),
+           atelier.reached_capacity($1, $8, $18, $19) as reached from access),
          inserted as (
            insert into atelier.sessions
              (id, user_name, name, ide, python, r, profile, node, idempotency_key, idempotency_fingerprint, limits, folder,
@@ -355,6 +359,7 @@ export class PostgresSessionStore extends PostgresStore implements SessionStore 
         capacity.site,
         capacity.node,
         storable(session.app ?? null),
+        accessValue(session.origin),
       ],
     )
     if (row?.id) return this.#hint([row])[0]

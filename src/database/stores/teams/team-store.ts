@@ -1,5 +1,6 @@
 import { type Team, type TeamStore, desiredStateKey } from '../../../teams/team.ts'
 import type { Database } from '../../connect.ts'
+import { accessValue } from '../users/access-check.ts'
 
 const HELD = `now() + interval '15 seconds'`
 
@@ -11,7 +12,9 @@ const LIST = `
   from atelier.teams where name = coalesce($1, name) order by name`
 
 const INSERT = `
-  with team as (insert into atelier.teams (name, is_adopting) values ($1, $3) on conflict do nothing returning name)
+  with team as (
+    insert into atelier.teams (name, is_adopting) select $1, $3 where atelier.require_access($4)
+    on conflict do nothing returning name)
   insert into atelier.team_members (team, user_name, id, role)
   select team.name, member.name, id, role from team, jsonb_to_recordset($2) as member (name text, id bigint, role text)
   returning team`
@@ -25,7 +28,7 @@ const IS_LAST_OWNER = 'array(table owners) = array[$2::text]'
 const SET_MEMBER = `
   with ${OWNERS}
   insert into atelier.team_members (team, user_name, id, role) select name, $2, $3, $4 from atelier.teams
-  where name = $1 and ($4 = 'owner' or not ${IS_LAST_OWNER})
+  where name = $1 and case when atelier.require_access($5) then $4 = 'owner' or not ${IS_LAST_OWNER} end
   on conflict (team, user_name) do update set id = $3, role = $4, is_absent = false returning team`
 
 const REMOVE_MEMBER = `
@@ -56,10 +59,11 @@ export function teamStore(database: Pick<Database, 'query'>): TeamStore {
     void (await database.query(statement, values))
   return {
     list: (name) => database.query<Team>(LIST, [name]),
-    insert: (team, members, isAdopting) =>
-      changes(INSERT, team, JSON.stringify(members), isAdopting),
+    insert: (team, members, isAdopting, origin) =>
+      changes(INSERT, team, JSON.stringify(members), isAdopting, accessValue(origin)),
     remove: (team) => run('delete from atelier.teams where name = $1', team),
-    setMember: (team, { name, id, role }) => changes(SET_MEMBER, team, name, id, role),
+    setMember: (team, { name, id, role }, origin) =>
+      changes(SET_MEMBER, team, name, id, role, accessValue(origin)),
     removeMember: (team, name) => changes(REMOVE_MEMBER, team, name),
     setAbsent: (team, { name, id, isAbsent }) => changes(SET_ABSENT, team, name, id, isAbsent),
     requestRepair: (team, asker, mayCopy) => run(REQUEST_REPAIR, team, asker, mayCopy),

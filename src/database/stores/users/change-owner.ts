@@ -1,9 +1,10 @@
 // Renames, releases and erases a user within a transaction.
 //
-// Work that has not ended must never change its owner, because it runs as the owner's account. Starts do not lock the user's
-// row, so two rules keep them apart from a change:
-// - A restart or a schedule's run changes an existing row. The change locks these rows before it checks for work.
-// - A new session or job may appear after that check. The tables' statements leave it alone, as if it had started afterwards.
+// Work that has not ended must never change its owner, because it runs as the owner's account. Three rules keep starts
+// apart from a change:
+// - A request's statement shares the lock on the user's row, and fails if a change came first (access-check.ts).
+// - A task restarts a session or runs a schedule by changing its row. The change locks these rows before it checks for work.
+// - A node of release 0.4.0 may add a session or job after that check. The tables' statements leave it alone.
 import type { Transaction } from '../../connect.ts'
 import type { Hint } from '../../hints.ts'
 import type { Erasure, Release, Rename, TableChange } from './personal-table.ts'
@@ -70,8 +71,8 @@ export async function eraseUser(
   return { row: await freeName(transaction, names.name), hints }
 }
 
-/** Locks a user, and returns whether the user exists and all of the user's sessions and jobs have ended. */
-async function lockUserWithoutWork(transaction: Transaction, name: string): Promise<boolean> {
+/** Locks the rows of a user, the user's sessions and the user's schedules. Returns whether the user exists. */
+export async function lockUserRows(transaction: Transaction, name: string): Promise<boolean> {
   // First, so that other changes of this user, such as an administrator's lock, happen entirely before or after this one.
   const users = await transaction.query(
     'select from atelier.users where user_name = $1 for update',
@@ -89,6 +90,12 @@ async function lockUserWithoutWork(transaction: Transaction, name: string): Prom
     'select from atelier.schedules where user_name = $1 order by id for update',
     [name],
   )
+  return true
+}
+
+/** Locks a user, and returns whether the user exists and all of the user's sessions and jobs have ended. */
+async function lockUserWithoutWork(transaction: Transaction, name: string): Promise<boolean> {
+  if (!(await lockUserRows(transaction, name))) return false
   const work = await transaction.query(
     `select from atelier.sessions where user_name = $1 and state not in ('Stopped', 'Failed')
      union all

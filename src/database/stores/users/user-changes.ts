@@ -10,7 +10,7 @@ import {
   HINTS,
   NEW_IDENTITY,
 } from '../auth/end-credentials.ts'
-import { eraseUser, type FreedName, releaseUser, renameUser } from './change-owner.ts'
+import { eraseUser, type FreedName, lockUserRows, releaseUser, renameUser } from './change-owner.ts'
 import { UNBOUND, UNLOCKED, USER_COLUMNS } from './user-row.ts'
 
 const BY_LOCK = 'an administrator locked its owner'
@@ -38,21 +38,21 @@ export class PostgresUserChanges implements UserChanges {
   }
 
   async lock(name: string, by: string, reason: string | null): Promise<User> {
-    return found(await this.#change(LOCK, [name, by, reason]))
+    return found(await this.#endAccess(LOCK, name, by, reason))
   }
 
   /** Revokes again, because a node that had not heard of the lock may have issued credentials. */
   async unlock(name: string): Promise<User> {
-    return found(await this.#change(revoking(BY_LOCK, UNLOCKED), [name]))
+    return found(await this.#endAccess(revoking(BY_LOCK, UNLOCKED), name))
   }
 
   async revoke(name: string): Promise<User> {
-    return found(await this.#change(revoking('the access of its owner had ended'), [name]))
+    return found(await this.#endAccess(revoking('the access of its owner had ended'), name))
   }
 
   async unbind(name: string): Promise<User> {
     await this.#openAccount(name)
-    return found(await this.#change(revoking(NEW_IDENTITY, UNBOUND), [name]))
+    return found(await this.#endAccess(revoking(NEW_IDENTITY, UNBOUND), name))
   }
 
   async allowNewPerson(name: string): Promise<User> {
@@ -81,6 +81,22 @@ export class PostgresUserChanges implements UserChanges {
   async erase(name: string, pseudonym: string): Promise<User | undefined> {
     const names = { name: storableText(name), pseudonym: storableText(pseudonym) }
     return this.#free((transaction) => eraseUser(transaction, names))
+  }
+
+  /** Runs a statement that ends credentials. It begins after the locks, so that it sees all that was stored before them. */
+  async #endAccess(
+    statement: string,
+    name: string,
+    ...texts: (string | null)[]
+  ): Promise<User | undefined> {
+    const [row] = await this.#database.transaction(async (transaction) => {
+      await lockUserRows(transaction, storableText(name))
+      return transaction.query<HintedUserRow>(
+        statement,
+        [name, ...texts].map((text) => text && storableText(text)),
+      )
+    })
+    return row && hintedUser(this.#database, row)
   }
 
   /** Runs a change that frees a name, and notifies the nodes after its commit. */
