@@ -127,6 +127,7 @@ CREATE TABLE atelier.users (
   disk jsonb,
   disk_read_at timestamptz,
   muted_mail text[] NOT NULL DEFAULT '{}'::text[],
+  erasing_until timestamptz,
   PRIMARY KEY (user_name)
 );
 CREATE INDEX users_by_subject ON atelier.users USING btree (subject);
@@ -1028,6 +1029,24 @@ begin
       when count(*) filter (where node = of_node and cluster is null) >= node_most then 'node'
     end
     from atelier.sessions where id <> of_session and state not in ('Stopped', 'Failed'));
+end
+$function$;
+
+CREATE OR REPLACE FUNCTION atelier.require_access(checked jsonb)
+ RETURNS boolean
+ LANGUAGE plpgsql
+AS $function$
+begin
+  if checked is null then
+    return true;
+  end if;
+  perform from atelier.users where user_name = checked ->> 'user' for key share;
+  -- A second statement, which sees the change that the first has waited for. Nodes know the time only to a millisecond.
+  if exists (select from atelier.users where user_name = checked ->> 'user'
+             and revoked_at > coalesce((checked ->> 'revokedAt')::timestamptz, '-infinity') + interval '1 millisecond') then
+    raise exception 'the access of the user has ended' using errcode = 'AT001';
+  end if;
+  return true;
 end
 $function$;
 

@@ -12,6 +12,9 @@ import { ERASED } from './user.ts'
 /** How often and how long an erasure waits until the audit log has stored the waiting entries. */
 const WAITS = { times: 100, ms: 50 }
 
+/** How often an erasure checks whether another one of the same user has ended. */
+const ERASURE_POLL_MS = 200
+
 /** Reads the rows of a user, without secrets. Throws DATABASE_UNAVAILABLE. */
 export interface PersonalRows {
   /** Yields each kind of record with its rows, in batches. */
@@ -22,7 +25,10 @@ interface PersonalDataDeps {
   readonly rows: PersonalRows
   readonly entries: PersonalEntries
   readonly store: Pick<UserChanges, 'revoke'> & {
-    /** Deletes the rows of a user, and keeps the figures of runs under `pseudonym`. Like `release` otherwise. */
+    /** Marks an erasure as running; false if another one is. Throws USER_NOT_FOUND, also for an erased user. */
+    beginErasure(name: string): Promise<boolean>
+    endErasure(name: string): Promise<void>
+    /** Deletes the rows of a user, and keeps the figures of runs under `pseudonym`. Throws like `beginErasure`, and is like `release` otherwise. */
     erase(name: string, pseudonym: string): ReturnType<UserChanges['release']>
   }
   readonly users: Pick<KnownUsers, 'apply'>
@@ -56,8 +62,19 @@ export class PersonalData {
     yield '}\n'
   }
 
-  /** Erases a user, and returns the pseudonym. The user's row goes last, so a failed call can be repeated. Throws USER_HAS_WORK. */
+  /** Erases a user, and returns the pseudonym. Waits for a running erasure first. Throws USER_NOT_FOUND and USER_HAS_WORK. */
   async eraseUser(name: string, by: Administrator): Promise<string> {
+    const { store } = this.#deps
+    while (!(await store.beginErasure(name))) await sleep(ERASURE_POLL_MS)
+    try {
+      return await this.#erase(name, by)
+    } finally {
+      await store.endErasure(name)
+    }
+  }
+
+  /** The user's row goes last, so a failed call can be repeated. */
+  async #erase(name: string, by: Administrator): Promise<string> {
     const { store, users, signIns, audit } = this.#deps
     const pseudonym = ERASED + randomBytes(5).toString('hex')
     // First, because both write entries with the name.

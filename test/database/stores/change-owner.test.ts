@@ -48,7 +48,7 @@ const CHANGES: Readonly<Record<string, (changes: PostgresUserChanges) => Promise
 }
 
 /** The steps of a change up to the first statement of a table. Only a rename is tried with all further steps too. */
-const FIRST_STEPS = 5
+const FIRST_STEPS = 6
 
 const SESSION = {
   id: 'new',

@@ -194,6 +194,42 @@ t.test('an erasure leaves no trace, and keeps the sums and the audit chain', asy
   t.strictSame(await problemsOf(db), [`changed ${lock?.number}`], 'the seal covers the entry')
 })
 
+t.test('of two simultaneous erasures, the second finds no user and records nothing', async (t) => {
+  const { db, data, changes, tablesWith } = await stage(t)
+  const results = await Promise.allSettled([data.eraseUser('lena', BY), data.eraseUser('lena', BY)])
+  const [code, pseudonym] = results
+    .map((result) =>
+      result.status === 'fulfilled' ? `pseudonym ${result.value}` : String(result.reason.code),
+    )
+    .toSorted()
+  t.equal(code, 'USER_NOT_FOUND')
+  t.strictSame(await tablesWith('lena'), ['openid_users', 'users'])
+  const entries = await entriesOf(db, { action: 'user.erased' })
+  t.strictSame(
+    entries.map(({ user }) => `pseudonym ${user}`),
+    [pseudonym],
+  )
+  await t.rejects(
+    changes.erase('lena', ':erased-2'),
+    { code: 'USER_NOT_FOUND' },
+    'also after the mark has expired',
+  )
+})
+
+t.test(
+  'an erasure that has failed or was killed does not keep another from beginning',
+  async (t) => {
+    const { db, data, changes } = await stage(t)
+    await t.rejects(data.eraseUser('bob', BY), { code: 'USER_HAS_WORK' })
+    t.strictSame(
+      [await changes.beginErasure('bob'), await changes.beginErasure('bob')],
+      [true, false],
+    )
+    await db.query(`update atelier.users set erasing_until = erasing_until - interval '31 seconds'`)
+    t.ok(await changes.beginErasure('bob'))
+  },
+)
+
 t.test('an erasure hides no forged entry', async (t) => {
   const { db, data } = await stage(t)
   await tamper(db, `update atelier.audit_log set action = 'job.lost' where number = 1`)

@@ -11,7 +11,7 @@ import {
   NEW_IDENTITY,
 } from '../auth/end-credentials.ts'
 import { eraseUser, type FreedName, lockUserRows, releaseUser, renameUser } from './change-owner.ts'
-import { UNBOUND, UNLOCKED, USER_COLUMNS } from './user-row.ts'
+import { IS_ERASED, UNBOUND, UNLOCKED, USER_COLUMNS } from './user-row.ts'
 
 const BY_LOCK = 'an administrator locked its owner'
 
@@ -28,6 +28,11 @@ const revoking = (because: string, ...assigned: readonly string[]) => `
   with owner as (select $1::text), ${endCredentials(because)}
   update atelier.users set ${[...assigned, 'revoked_at = now()'].join()}, version = version + 1
   where user_name = $1 returning ${USER_COLUMNS}, ${HINTS}`
+
+/** The mark expires, so that another call can finish the erasure of a node that was killed. */
+const BEGIN_ERASURE = `
+  update atelier.users set erasing_until = now() + interval '30 seconds'
+  where user_name = $1 and coalesce(erasing_until < now(), true) returning user_name`
 
 /** Changes users with all that belongs to them. Access always changes in one transaction. */
 export class PostgresUserChanges implements UserChanges {
@@ -78,9 +83,24 @@ export class PostgresUserChanges implements UserChanges {
     return this.#free((transaction) => releaseUser(transaction, names))
   }
 
+  async beginErasure(name: string): Promise<boolean> {
+    return this.#database.transaction(async (transaction) => {
+      await lockUnerased(transaction, storableText(name))
+      return (await transaction.query(BEGIN_ERASURE, [storableText(name)])).length > 0
+    })
+  }
+
+  async endErasure(name: string): Promise<void> {
+    const statement = 'update atelier.users set erasing_until = null where user_name = $1'
+    await this.#database.query(statement, [storableText(name)])
+  }
+
   async erase(name: string, pseudonym: string): Promise<User | undefined> {
     const names = { name: storableText(name), pseudonym: storableText(pseudonym) }
-    return this.#free((transaction) => eraseUser(transaction, names))
+    return this.#free(async (transaction) => {
+      await lockUnerased(transaction, names.name)
+      return eraseUser(transaction, names)
+    })
   }
 
   /** Runs a statement that ends credentials. It begins after the locks, so that it sees all that was stored before them. */
@@ -126,6 +146,13 @@ export class PostgresUserChanges implements UserChanges {
     )
     return row && hintedUser(this.#database, row)
   }
+}
+
+/** Locks the row of a user. Throws USER_NOT_FOUND, also if the user is erased. */
+async function lockUnerased(transaction: Transaction, name: string): Promise<void> {
+  const statement = `select from atelier.users where user_name = $1 and not ${IS_ERASED} for update`
+  if ((await transaction.query(statement, [name])).length === 0)
+    throw new AtelierError('USER_NOT_FOUND')
 }
 
 function found(user: User | undefined): User {
