@@ -1,3 +1,5 @@
+import { ERRORS } from '../../errors.ts'
+
 export type BulkChange = 'lock' | 'unlock' | 'erase'
 
 interface SelectedUser {
@@ -6,6 +8,20 @@ interface SelectedUser {
   readonly lock: object | null
   /** Missing if the name service does not answer, or from the nodes of release 0.3.0. */
   readonly isAdministrator?: boolean | undefined
+}
+
+/** Returns why the API would refuse to erase a user; undefined if it would not. */
+export function eraseRefusal({
+  access,
+  lock,
+  isAdministrator,
+  counts,
+}: SelectedUser & { readonly counts: { readonly sessions: number; readonly jobs: number } }):
+  | string
+  | undefined {
+  if (access === 'admitted') return ERRORS.USER_HAS_ACCESS.message
+  if (lock !== null && isAdministrator) return 'Erasing would end the lock of an administrator.'
+  return counts.sessions + counts.jobs > 0 ? ERRORS.USER_HAS_WORK.message : undefined
 }
 
 /** Returns why a change of many users leaves this one out; undefined if it applies. */

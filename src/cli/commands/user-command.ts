@@ -18,7 +18,7 @@ import {
   selectUsers,
   withSelection,
 } from '../options/user-selection.ts'
-import { skipReason } from '../../auth/users/selection-rules.ts'
+import { eraseRefusal, skipReason } from '../../auth/users/selection-rules.ts'
 
 type Options = ConfigOptions & JsonOption
 type Selecting = Options & Selection & { readonly yes?: true }
@@ -260,7 +260,12 @@ function erasing(context: CliContext): readonly Command[] {
     const selected = isMany ? await selectUsers(context, users, options) : [await users.get(name)]
     const apply = (each: string) => users.erase(each)
     const skips = (each: ClusterUser) => (isMany ? skipReason('erase', each) : undefined)
-    await changeUsers(context, options, selected, { done: 'erased', apply, skips })
+    await changeUsers(context, options, selected, {
+      done: 'erased',
+      apply,
+      skips,
+      refusal: eraseRefusal,
+    })
   })
   return [exporting, erase]
 }

@@ -124,6 +124,8 @@ interface Change {
   readonly done: string
   /** Returns why the change leaves a user out. */
   readonly skips: (user: ClusterUser) => string | undefined
+  /** Returns why the change would fail, for the preview. */
+  readonly refusal?: (user: ClusterUser) => string | undefined
   /** Makes the change, and returns warnings. */
   readonly apply: (name: string) => Promise<readonly string[]>
 }
@@ -133,13 +135,15 @@ export async function changeUsers(
   context: CliContext,
   options: JsonOption & { readonly yes?: true },
   selected: readonly ClusterUser[],
-  { done, apply, skips }: Change,
+  { done, apply, skips, refusal }: Change,
 ): Promise<void> {
   const items = []
   for (const user of selected) {
     const { name, access, lastActiveAt, counts } = user
     const reason = skips(user)
-    let result = reason ? `skipped: ${reason}` : `would be ${done}`
+    const problem = refusal?.(user)
+    const preview = problem ? `would fail: ${problem}` : `would be ${done}`
+    let result = reason ? `skipped: ${reason}` : preview
     if (options.yes && !reason) {
       try {
         for (const each of await apply(name)) context.stderr.write(`Warning: ${each}\n`)
@@ -156,7 +160,8 @@ export async function changeUsers(
   )
   const count = items.filter(({ result }) => [done, `would be ${done}`].includes(result)).length
   const table = textTable(['NAME', 'ACCESS', 'LAST ACTIVITY', 'RUNNING', 'RESULT'], rows)
-  const sum = options.yes ? `${done}.` : `would be ${done}. Nothing has changed yet: add --yes.`
+  const advice = count > 0 ? ' Nothing has changed yet: add --yes.' : ''
+  const sum = options.yes ? `${done}.` : `would be ${done}.${advice}`
   const text =
     items.length === 0 ? 'No user matches.' : `${table}\n${count} of ${items.length} ${sum}`
   print(context, options, { text, json: { items } })

@@ -92,3 +92,19 @@ t.test('a group without users is an error', async (t) => {
     stderr: /No user of Atelier is in a group staf/,
   })
 })
+
+t.test('the preview of an erasure shows what the server would refuse', async (t) => {
+  const lock = { at: '2020-01-01T00:00:00Z', by: 'boss', reason: null }
+  const locked = { access: 'locked', role: null, lock, isAdministrator: false }
+  const counts = { sessions: 0, jobs: 1, tokens: 0, schedules: 0 }
+  for (const [facts, wanted] of [
+    [{}, /would fail: This user still has access.*\n0 of 1 would be erased\.\n/],
+    [{ ...locked, isAdministrator: true }, /would fail: .* lock of an administrator/],
+    [{ ...locked, counts }, /would fail: This user has sessions or jobs/],
+    [locked, /would be erased\n1 of 1 would be erased.*add --yes/],
+  ] as const) {
+    const lists = { sessions: [], jobs: [], tokens: [], schedules: [] }
+    const api = await fakeApi(t, () => [200, { ...user('ann', null), ...lists, ...facts }])
+    t.match(await runWith(api.environment, 'user', 'erase', 'ann'), { code: 0, stdout: wanted })
+  }
+})
