@@ -11,17 +11,19 @@ interface RenameFacts {
 
 /** Returns why a user cannot move to the name `to`. Atelier moves no files, so that account must already have them. */
 export function renameProblem(
-  { name, uid }: User,
+  user: User,
   to: string,
   { before, after, owner }: RenameFacts,
 ): string | undefined {
+  const { name, uid, publicId } = user
   if (to === name) return 'The user has this name already.'
   if (isFormerName(name)) return `${name} only holds data. Release it to ${to} instead.`
-  if (
-    owner !== undefined &&
-    (owner.isInherited || (owner.uid ?? owner.person ?? owner.lock) !== null)
-  ) {
-    return `The name ${to} belongs to another user. Release it first.`
+  if (owner !== undefined && hasOwner(owner)) {
+    // `user` was read before `owner`, so it may be from before or after another rename.
+    const mayBeRenamed = !hasOwner(user) || (publicId !== undefined && publicId === owner.publicId)
+    return mayBeRenamed
+      ? `The name ${to} is in use, and ${name} is free. The user may have been renamed already.`
+      : `The name ${to} belongs to another user. Release it first.`
   }
   const choice = `Rename the account first, or keep the account ${name} (--keep-account).`
   if (after === undefined) return `There is no account ${to}. ${choice}`
@@ -31,6 +33,10 @@ export function renameProblem(
     return `The account ${to} has another home than the account ${name}. ${choice}`
   }
   return undefined
+}
+
+function hasOwner({ isInherited, uid, person, lock }: User): boolean {
+  return isInherited || (uid ?? person ?? lock) !== null
 }
 
 /** Returns a warning for each setting that names a user's old name and not the new one. */

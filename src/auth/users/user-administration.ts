@@ -117,12 +117,19 @@ export class UserAdministration {
       throw new AtelierError('BAD_REQUEST', message)
     }
     const accounts = { before: await findAccount(name), after: await findAccount(to) }
-    const problem = renameProblem(user, to, { ...accounts, owner: await this.#read(to) })
-    if (problem !== undefined) throw new AtelierError('BAD_REQUEST', `to: ${problem}`)
+    const refuseProblem = async () => {
+      const problem = renameProblem(user, to, { ...accounts, owner: await this.#read(to) })
+      if (problem !== undefined) throw new AtelierError('BAD_REQUEST', `to: ${problem}`)
+    }
+    await refuseProblem()
     // First, as in `releaseUser`.
     await signIns.signOutEverywhere(name)
     const freed = await store.rename(name, to)
-    if (freed === undefined) throw new AtelierError('USER_HAS_WORK')
+    if (freed === undefined) {
+      // The new name may have got an owner meanwhile.
+      await refuseProblem()
+      throw new AtelierError('USER_HAS_WORK')
+    }
     audit.record({ action: 'user.renamed', user: name, ...by, details: { to, keepAccount: false } })
     users.apply([freed])
     return this.findUser(to)

@@ -22,6 +22,10 @@ t.test('a user moves only to a free name whose account has the same files', asyn
   for (const [what, changes, wanted] of cases) {
     t.match(renameProblem(user(), 'anna', { ...facts, ...changes }) ?? 'none', wanted, what)
   }
+  const renamed = { ...facts, owner: user({ name: 'anna', publicId: 'a' }) }
+  for (const earlier of [user({ publicId: 'a' }), user({ publicId: 'b', uid: null })])
+    t.match(renameProblem(earlier, 'anna', renamed), /renamed already/)
+  t.match(renameProblem(user({ publicId: 'b' }), 'anna', renamed), /Release it/)
   t.match(renameProblem(user(), 'ann', facts), /this name already/)
   t.match(renameProblem(user({ name: 'ann:former-1' }), 'ann', facts), /only holds data/)
 })

@@ -23,9 +23,9 @@ function stage(...stored: User[]) {
       revoke: () => t.fail('not used') as never,
       setAlias: async (name, alias) => rows.change(name, { alias }),
       rename: async (name, to) => {
-        if (name === 'busy') return undefined
+        if (name === 'busy' || steps.includes(`rename to ${to}`)) return undefined
         steps.push(`rename to ${to}`)
-        rows.change(to, { uid: 1000 })
+        rows.change(to, { uid: 1000, publicId: 'a' })
         return rows.change(name, UNBOUND)
       },
       allowNewPerson: async (name) => rows.change(name, {}),
@@ -90,6 +90,12 @@ t.test('a rename ends all sign-ins first, and frees the old name', async (t) => 
   t.strictSame(steps, ['sign out ann', 'rename to newcomer'])
   const details = { to: 'newcomer', keepAccount: false }
   t.strictSame(events, [{ action: 'user.renamed', user: 'ann', ...by, details }])
+})
+
+t.test('the second of two simultaneous renames learns of the first', async (t) => {
+  const { administration } = stage(user({ publicId: 'a' }))
+  const rename = () => administration.renameUser('ann', 'newcomer', by)
+  await Promise.all([t.resolves(rename()), t.rejects(rename(), { message: /renamed already/ })])
 })
 
 t.test("an alias applies on this node at once, and the user's own name removes it", async (t) => {
