@@ -22,7 +22,7 @@ export function recordRequest(deps: AuditedDeps, ctx: Context, event: AuditEvent
   deps.audit.record({ actor, address, ...event, details: { ...event.details, ...means } })
 }
 
-function originOf({ clientOf }: AuditedDeps, ctx: Context): Origin {
+function originOf({ clientOf }: AuditedDeps, ctx: Context): Omit<Origin, 'access'> {
   const { user, session, token, isByOperator } = ctx.state as SignedIn
   const client = { actor: isByOperator ? OPERATOR : user, address: clientOf(ctx.req).address }
   if (session !== null) return { ...client, means: 'session', bySession: session }
