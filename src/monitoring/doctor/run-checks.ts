@@ -1,22 +1,15 @@
-import { setTimeout as delay } from 'node:timers/promises'
-import { Listr } from 'listr2'
+import { Semaphore } from '../../launcher/service/semaphore.ts'
 import { AREAS, type Check } from './check.ts'
 import { examine, type Examined } from './examine.ts'
 import type { DoctorContext } from './doctor-context.ts'
-
-/** Where to show progress. */
-export interface Terminal {
-  readonly isTTY?: boolean
-  write(text: string): unknown
-}
+import { Progress, type Terminal } from './progress.ts'
 
 /** The number of checks that run at the same time. Some start programs, and a busy server must keep serving. */
 const AT_ONCE = 6
-const TICK_MS = 1000
 
 /**
- * Runs all checks, several at a time, and returns the results in the order of the areas. On a terminal, it shows the
- * running checks and clears them at the end.
+ * Runs all checks, several at a time, and returns the results in the order of the areas. On a terminal, it shows
+ * the progress.
  */
 export async function runChecks(
   all: readonly Check[],
@@ -26,45 +19,15 @@ export async function runChecks(
   const fitting = all.filter((check) => check.isFor?.(context.config) ?? true)
   // Checks that the user named on the command line say why they do not apply.
   const suite = fitting.length > 0 ? fitting : all
-  const found = new Map<Check, Examined>()
-  const run = async (check: Check) => {
-    found.set(check, await examine(check, context, context.signal))
-  }
-  const tasks = suite.map((check) => ({
-    title: check.looksAt,
-    task: async (_: unknown, task: { title: string }) => {
-      const over = new AbortController()
-      void countSeconds(task, check.looksAt, over.signal)
-      await run(check).finally(() => over.abort())
-    },
-  }))
-  const shown = terminal?.isTTY === true
-  await new Listr(tasks, {
-    concurrent: AT_ONCE,
-    exitOnError: true,
-    registerSignalListeners: false,
-    fallbackRendererCondition: false,
-    renderer: shown ? 'default' : 'silent',
-    rendererOptions: { clearOutput: true },
-  }).run()
-  const ordered = AREAS.flatMap((area) => suite.filter((check) => check.area === area))
-  return withoutConsequences(ordered.flatMap((check) => found.get(check) ?? []))
-}
-
-async function countSeconds(
-  task: { title: string },
-  title: string,
-  signal: AbortSignal,
-): Promise<void> {
-  const begin = performance.now()
-  try {
-    for (;;) {
-      await delay(TICK_MS, undefined, { signal })
-      task.title = `${title} (${Math.round((performance.now() - begin) / 1000)} s)`
-    }
-  } catch {
-    // The check has ended.
-  }
+  const places = new Semaphore({ atOnce: AT_ONCE })
+  const progress = new Progress(terminal, suite.length)
+  const run = (check: Check) =>
+    places.take(
+      () => progress.track(check.looksAt, () => examine(check, context, context.signal)),
+      context.signal,
+    )
+  const examined = await progress.show(() => Promise.all(suite.map(run)))
+  return withoutConsequences(AREAS.flatMap((area) => examined.filter((one) => one.area === area)))
 }
 
 /**
