@@ -81,10 +81,9 @@ await t.test('setup continues after it was killed with dpkg, and after each comm
   await onFirst(
     `mkdir /srv/bin; for name in ${COMMANDS}; do ln -s ../kill-caller.sh /srv/bin/$name; done`,
   )
-  const ended = await until(async () => {
-    const attempt = await first.run(`PATH=/srv/bin:$PATH /usr/bin/${setup} 2>&1; echo "exit $?"`)
-    return !attempt.stdout.endsWith('exit 137\n') && attempt.stdout
-  }, Infinity)
+  let ended = ''
+  do ended = (await first.run(`PATH=/srv/bin:$PATH /usr/bin/${setup} 2>&1; echo "exit $?"`)).stdout
+  while (ended.endsWith('exit 137\n'))
   t.match(ended, /Sign in as ada.*\nexit 0\n$/)
   const kills = await onFirst('cat /root/kills')
   t.comment(kills)
