@@ -127,13 +127,9 @@ await t.test('the server becomes a cluster, and keeps its settings and its kerne
     await onFirst(`cd / && runuser -u postgres -- psql -XAtc "${rules}"`),
     network.replace('29', '255.255.255.248'),
   )
-  const outside = await fetch(`http://${first.address}:8787/health`, {
-    signal: AbortSignal.timeout(3000),
-  }).then(
-    ({ status }) => status,
-    () => 'closed',
-  )
-  t.comment(`OUTSIDE ${outside}`)
+  const health = `http://${first.address}:8787/health`
+  t.match(await onSecond(`curl --silent ${health}`), '"ok"')
+  await t.rejects(fetch(health, { signal: AbortSignal.timeout(3000) }), 'closed to other networks')
 })
 
 await t.test('a node with other homes, uids or time does not join', async (t) => {
