@@ -71,14 +71,15 @@ export async function carryOut(
   }
 }
 
-async function runCommand(action: RunAction, deps: CarryOutDeps): Promise<void> {
-  const { command, input = '', mayFail, undo, advice } = action
+/** Runs a command, and throws an Error that names it if it fails. */
+export async function runCommand(action: RunAction, deps: CarryOutDeps): Promise<void> {
+  const { command, input = '', mayFail, isQuiet, undo, advice } = action
   const [program = '', ...args] = command
   deps.print(`$ ${formatCommand(command)}`)
   const { failed, exitCode, signal } = await execa(program, args, {
     ...commandOptions(deps),
     input,
-    stdout: 'inherit',
+    stdout: isQuiet ? 'ignore' : 'inherit',
   })
   if (!failed || mayFail) return
   if (undo !== undefined) await runCommand({ kind: 'run', command: undo, mayFail: true }, deps)

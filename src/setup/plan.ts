@@ -2,14 +2,14 @@ import { parseConfig } from './config-text.ts'
 import { decideWrite, describeFileConflict } from './decide-write.ts'
 import { hashInputs } from './record.ts'
 import { findRefusal } from './refusals.ts'
-import type { Action, PlanInput, Step, StepContext } from './step.ts'
+import type { Action, PlanInput, RunAction, Step, StepContext } from './step.ts'
 import { adminAccountStep, adminGroupStep } from './steps/administrator.ts'
 import { backupsStep } from './steps/backups.ts'
 import { certificateStep } from './steps/certificate.ts'
 import { clusterStep } from './steps/cluster.ts'
 import { configurationStep, planConfigText } from './steps/configuration.ts'
 import { databaseStep } from './steps/database.ts'
-import { doctorStep } from './steps/doctor.ts'
+import { doctorStep, quickChecks } from './steps/doctor.ts'
 import { foldersStep } from './steps/folders.ts'
 import { idesStep } from './steps/ides.ts'
 import { joinStep } from './steps/join.ts'
@@ -63,6 +63,8 @@ export interface Plan {
   readonly steps: readonly PlannedStep[]
   /** Why setup must not begin, each with its fix. */
   readonly conflicts: readonly string[]
+  /** What runs after the steps if the doctor is not among them, so that no run succeeds on a broken server. */
+  readonly checks: readonly RunAction[]
   /** Undefined if setup refuses the server as a whole. */
   readonly context?: StepContext
 }
@@ -70,7 +72,7 @@ export interface Plan {
 /** Decides what setup does on a server. Changes nothing. Throws a ConfigError if the configuration would have mistakes. */
 export function planSetup(input: PlanInput): Plan {
   const refusal = findRefusal(input)
-  if (refusal !== undefined) return { steps: [], conflicts: [refusal] }
+  if (refusal !== undefined) return { steps: [], conflicts: [refusal], checks: [] }
   const configText = planConfigText(input)
   const context = { ...input, configText, config: parseConfig(configText) }
   const steps: PlannedStep[] = []
@@ -92,5 +94,6 @@ export function planSetup(input: PlanInput): Plan {
     })
     steps.push({ name, title, inputs, actions })
   }
-  return { steps, conflicts, context }
+  const checks = steps.some(({ name }) => name === 'doctor') ? [] : quickChecks(context)
+  return { steps, conflicts, checks, context }
 }

@@ -75,6 +75,8 @@ export interface RunAction {
   readonly input?: string
   readonly secret?: string
   readonly mayFail?: boolean
+  /** True to show only its errors. */
+  readonly isQuiet?: boolean
   /** A command that restores the earlier state after a failure. */
   readonly undo?: readonly string[] | undefined
   /** What to do after a failure, if the command does not say it. */

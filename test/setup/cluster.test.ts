@@ -75,6 +75,8 @@ t.test('with a load balancer there is no nginx, and nodes trust only the balance
     t.strictSame(context?.config.server.trusted_proxies, ['10.1.0.5'])
     t.equal(context?.config.routing.mode, 'load-balancer')
   }
+  const other = first.plan({ answers: { cluster: { ...CLUSTER, balancers: ['10.1.0.6'] } } })
+  t.strictSame(other.context?.config.server.trusted_proxies, ['10.1.0.6'])
 })
 
 t.test('the first server must be in the network, with homes and database for others', async (t) => {

@@ -88,6 +88,7 @@ t.test('only an account that setup creates gets the password', async (t) => {
   const killed = new Machine()
   killed.setUp({}, 'admin-account')
   t.ok(commandsOf(killed.plan()).includes('chpasswd'))
+  t.ok(commandsOf(killed.plan()).includes('mkhomedir_helper ada 077'))
   killed.server.addAccount('bob', 1001)
   const other = killed.plan({ answers: { signIn: { method: 'pam', admin: 'bob' } } })
   t.notOk(commandsOf(other).includes('chpasswd'))
@@ -222,9 +223,54 @@ t.test('the closing text names each thing that the doctor leaves out', async (t)
   t.equal(commandsOf(machine.plan()).at(-1), 'atelier doctor --user ada')
   machine.server.put('/sys/fs/cgroup/cgroup.controllers', '')
   const plan = machine.plan({ isSiteInDns: false })
-  t.match(commandsOf(plan).at(-1), /--skip public-url .* limits$/)
+  t.match(commandsOf(plan).at(-1), /--user ada --skip public-url .* limits$/)
   t.match(
     plan.context && closingText(plan.context),
     /no cgroups.*has no address.*\nAtelier is at https:\/\/workbench.example.org\nSign in as ada/s,
   )
 })
+
+t.test('a run without changes still checks the services and calls the doctor', async (t) => {
+  const machine = new Machine()
+  t.strictSame(machine.setUp().checks, [])
+  t.strictSame(
+    machine.plan().checks.map(({ command }) => command.at(-1)),
+    ['atelier-launcher', 'atelier', 'nginx', 'doctor'],
+  )
+})
+
+t.test('other settings cannot drop an earlier key', async (t) => {
+  const machine = new Machine()
+  const [restriction, name] = ['auth.required_group = "staff"\n', 'site.name = "Lab"\n']
+  machine.setUp({ answers: { settings: restriction } })
+  t.match(machine.plan({ answers: { settings: name } }).conflicts[0], 'had: auth.required_group.')
+  t.strictSame(machine.plan({ answers: { settings: restriction + name } }).conflicts, [])
+})
+
+t.test("Atelier does not become the default among nginx's sites", async (t) => {
+  const conflictsWith = (output: string) => {
+    const machine = new Machine()
+    machine.server.nginxDump = { isValid: true, output }
+    return machine.plan().conflicts.join()
+  }
+  t.match(conflictsWith('listen [::]:443 ssl; # default_server'), 'no default site on port 443')
+  t.equal(conflictsWith('listen 443 ssl;\nlisten 443 ssl default_server;'), '')
+  t.equal(conflictsWith('listen 8443 ssl;\n# listen 443 ssl;'), '')
+})
+
+t.test(
+  'the closing text names a missing password or backup, and other administrators',
+  async (t) => {
+    const machine = new Machine()
+    const { context } = machine.setUp()
+    const text = () => context && closingText(context)
+    t.match(text(), 'There is no daily backup')
+    machine.server.put(`${PATHS.units}/timers.target.wants/atelier-backup.timer`, '')
+    machine.server.put('/etc/shadow', 'ada:$y$hash:1\n')
+    machine.server.put('/etc/group', 'atelier-admins:x:990:ada\n')
+    t.notMatch(text(), /no daily backup|passwd/)
+    machine.server.put('/etc/shadow', 'ada:!:1\n')
+    machine.server.put('/etc/group', 'atelier-admins:x:990:bob,ada\n')
+    t.match(text(), /besides ada: bob\..*run: passwd ada/s)
+  },
+)

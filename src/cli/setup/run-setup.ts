@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { delimiter, resolve } from 'node:path'
 import { umask } from 'node:process'
-import { carryOut, StepFailure } from '../../setup/carry-out.ts'
+import { carryOut, runCommand, StepFailure } from '../../setup/carry-out.ts'
 import { closingText } from '../../setup/closing-text.ts'
 import { describeSteps } from '../../setup/describe-plan.ts'
 import { PATHS } from '../../setup/paths.ts'
@@ -79,7 +79,7 @@ function commandEnvironment({ environment }: CliContext): NodeJS.ProcessEnv {
 async function planAndRun(context: CliContext, flags: SetupFlags, server: Server): Promise<void> {
   const print = (text: string) => void context.stdout.write(`${text}\n`)
   const input = await collectInput(context, flags, server)
-  const { steps, conflicts, context: planned } = planSetup(input)
+  const { steps, conflicts, checks, context: planned } = planSetup(input)
   const hasActions = steps.some(({ actions }) => actions.length > 0)
   if (flags.dryRun && hasActions) print(`${describeSteps(steps)}\n`)
   if (conflicts.length > 0 || planned === undefined) throw refusal(conflicts)
@@ -96,6 +96,7 @@ async function planAndRun(context: CliContext, flags: SetupFlags, server: Server
     origin: origin.kind === 'new' && record?.origin === 'restore' ? record.origin : origin.kind,
   }
   const deps = { server, recordFile: PATHS.record, environment: commandEnvironment(context), print }
+  if (!hasActions) print('Setup has nothing to change, and only checks this server.')
   try {
     await carryOut(steps, start, deps)
   } catch (error) {
@@ -108,8 +109,8 @@ async function planAndRun(context: CliContext, flags: SetupFlags, server: Server
     const message = `${cause}\nCorrect the cause, and run the same command again. Setup then continues there.`
     throw new CommandFailure('SETUP_FAILED', message, { cause: error })
   }
-  print(hasActions ? '' : 'This server is set up, and nothing was changed.\n')
-  print(closingText(planned))
+  for (const check of checks) await runCommand(check, deps)
+  print(`\n${closingText(planned)}`)
 }
 
 async function collectInput(

@@ -1,3 +1,4 @@
+import type { Account } from '../../system/accounts/accounts.ts'
 import { hashInputs } from '../record.ts'
 import {
   type PlanInput,
@@ -35,7 +36,7 @@ export function adminAccountStep(context: StepContext): Step | undefined {
         return { conflicts: [isSystem && conflict] }
       }
       const { conflicts = [], actions = [] } =
-        account === undefined ? planAccount(context, name) : {}
+        account === undefined ? planAccount(context, name) : planHome(context, account)
       const secret = secrets.adminPassword
       const input = `${name}:${secret}\n`
       return {
@@ -46,8 +47,15 @@ export function adminAccountStep(context: StepContext): Step | undefined {
   }
 }
 
+/** useradd creates the home last, so an interruption may leave the account without one. */
+function planHome({ origin, server }: StepContext, { name, home }: Account): StepPlan {
+  const isMissing = origin.kind !== 'join' && server.stat(home) === undefined
+  return { actions: [isMissing && run('mkhomedir_helper', name, '077')] }
+}
+
 function planAccount({ answers, origin, server }: StepContext, name: string): StepPlan {
-  const useradd = ['useradd', '--shell', '/bin/bash']
+  // Debian 12 would let all accounts read the home.
+  const useradd = ['useradd', '--shell', '/bin/bash', '--key', 'HOME_MODE=0700']
   const earlier = origin.site?.admin?.name === name ? origin.site.admin : undefined
   if (earlier === undefined) {
     const home = `${answers.homes}/${name}`

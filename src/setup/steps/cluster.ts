@@ -24,14 +24,17 @@ export function findOwnAddress({ answers, server }: PlanInput): string | undefin
 
 /** Returns the settings that make a node with this configuration part of the cluster. */
 export function clusterSettings(input: PlanInput, config: Config): Settings {
-  const { answers, origin, server } = input
+  const { answers, origin, record, server } = input
   const address = findOwnAddress(input)
   if (answers.cluster === undefined || address === undefined) return {}
   const { balancers } = answers.cluster
   const url = `http://${address}:${NODE_PORT}`
   // Any local account can send a proxy's headers, so a node without nginx does not trust its own server.
   const hasNginx = origin.kind !== 'join' && answers.certificate !== undefined
-  const proxies = config.server.trusted_proxies.filter((proxy) => hasNginx || !LOOPBACK.test(proxy))
+  const replaced = record?.answers.cluster?.balancers.filter((proxy) => !balancers.includes(proxy))
+  const proxies = config.server.trusted_proxies.filter(
+    (proxy) => (hasNginx || !LOOPBACK.test(proxy)) && !replaced?.includes(proxy),
+  )
   if (origin.kind === 'join') {
     const name = config.node.name === undefined ? {} : { name: server.hostname }
     return { server: { trusted_proxies: proxies }, node: { url, ...name } }

@@ -1,12 +1,13 @@
 import { ConfigError } from '../../config.ts'
 import { planCapacity } from '../capacity.ts'
-import { parseConfig, type Settings, withSettings } from '../config-text.ts'
+import { listValues, parseConfig, parseTable, type Settings, withSettings } from '../config-text.ts'
 import { decideWrite } from '../decide-write.ts'
 import { firstConfig } from '../first-config.ts'
 import { PATHS } from '../paths.ts'
 import { hashInputs } from '../record.ts'
 import { hasNoConfig } from '../refusals.ts'
 import {
+  hasBegun,
   type PlanInput,
   run,
   type Step,
@@ -24,16 +25,28 @@ export function configurationStep(context: StepContext): Step {
     title: 'The configuration',
     inputs: configInputs(context),
     plan: () => ({
+      conflicts: [findDroppedSettings(context)],
       actions: [
         writeConfig(context),
         ...files
           // A secret that the administrator has given wins.
           .filter(({ path }) => path !== PATHS.clientSecret || !context.secrets.clientSecret)
           .map(({ path, base64, readers }) => write(path, Buffer.from(base64, 'base64'), readers)),
-        run('atelier', 'config', 'check'),
+        { ...run('atelier', 'config', 'check'), isQuiet: true },
       ],
     }),
   }
+}
+
+/** A file with other settings must not remove a restriction without a word. */
+function findDroppedSettings(context: StepContext): string | undefined {
+  const { answers, origin, record } = context
+  if (origin.kind === 'join' || !hasBegun(context, 'configuration')) return undefined
+  const keysIn = (text = '') => listValues(parseTable(text)).map(({ path }) => path.join('.'))
+  const kept = new Set(keysIn(answers.settings))
+  const dropped = new Set(keysIn(record?.answers.settings).filter((key) => !kept.has(key)))
+  if (dropped.size === 0) return undefined
+  return `The file of --settings lacks keys that the earlier one had: ${[...dropped].join(', ')}. Add them to it. To remove a key, edit ${PATHS.config}.`
 }
 
 /** Returns the text that atelier.toml will have after this run. Throws a ConfigError. */

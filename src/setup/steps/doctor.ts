@@ -1,34 +1,53 @@
+import { IDE_NAMES } from '../../config/ide-names.ts'
 import { canEnforceLimits } from '../capacity.ts'
-import { run, type Step, type StepContext } from '../step.ts'
+import { run, type RunAction, type Step, type StepContext } from '../step.ts'
 
-const PUBLIC_CHECKS = ['public-url', 'certificate-public', 'websocket', 'long-connections']
+/** The checks that use the public address. */
+const PUBLIC_CHECKS = [
+  'public-url',
+  'certificate-public',
+  'websocket',
+  'long-connections',
+  ...IDE_NAMES.map((name) => `ide-${name}`),
+]
 
 /** Returns the first administrator, if that is an account which exists before anybody has signed in. */
 export function findAdmin({ answers: { signIn }, config }: StepContext): string | undefined {
   return signIn.method === 'pam' && config.auth.method === 'pam' ? signIn.admin : undefined
 }
 
-/** Runs the doctor. It leaves out only what the closing text names as the administrator's next task. */
+/** Runs the doctor, which also starts each IDE as the first administrator. */
 export function doctorStep(context: StepContext): Step {
-  const { answers, isSiteInDns, origin, server } = context
+  const admin = findAdmin(context)
   return {
     name: 'doctor',
     title: 'The doctor',
     follows: ['admin-group', 'nginx', 'ides', 'services'],
-    plan() {
-      const isPublic = isSiteInDns && (answers.cluster?.balancers.length ?? 0) === 0
-      // The doctor opens the sessions of a user at the public address.
-      const admin = isPublic ? findAdmin(context) : undefined
-      const skipped = [
-        ...(isPublic ? [] : PUBLIC_CHECKS),
-        ...(canEnforceLimits(server) ? [] : ['limits']),
-        // Another node that is away is no fault of this server.
-        ...(origin.kind === 'join' ? ['nodes'] : []),
-        ...(origin.kind === 'restore' && answers.cluster !== undefined ? ['cluster'] : []),
-      ]
-      const user = admin === undefined ? [] : ['--user', admin]
-      const skip = skipped.length === 0 ? [] : ['--skip', ...skipped]
-      return { actions: [run('atelier', 'doctor', ...user, ...skip)] }
-    },
+    plan: () => ({ actions: [doctor(context, admin === undefined ? [] : ['--user', admin])] }),
   }
+}
+
+/** Returns the checks for a run without that step. They start no session, and write no file. */
+export function quickChecks(context: StepContext): readonly RunAction[] {
+  const hasNginx = context.origin.kind !== 'join' && context.answers.certificate !== undefined
+  const units = ['atelier-launcher', 'atelier', ...(hasNginx ? ['nginx'] : [])]
+  const isActive = (unit: string) => ({
+    ...run('systemctl', 'is-active', unit),
+    advice: `To start it, run: systemctl start ${unit}`,
+  })
+  return [...units.map(isActive), doctor(context, [])]
+}
+
+/** Leaves out only what the closing text names, or what other servers decide. */
+function doctor(context: StepContext, options: readonly string[]): RunAction {
+  const { answers, isSiteInDns, origin, server } = context
+  const isPublic = isSiteInDns && (answers.cluster?.balancers.length ?? 0) === 0
+  const skipped = [
+    ...(isPublic ? [] : PUBLIC_CHECKS),
+    ...(canEnforceLimits(server) ? [] : ['limits']),
+    // Other nodes may be away, or wait for the site file that this run writes.
+    ...(answers.cluster === undefined ? [] : ['nodes', 'peers-alike']),
+    ...(origin.kind === 'restore' && answers.cluster !== undefined ? ['cluster'] : []),
+  ]
+  return run('atelier', 'doctor', ...options, ...(skipped.length > 0 ? ['--skip', ...skipped] : []))
 }

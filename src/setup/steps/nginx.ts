@@ -62,7 +62,9 @@ function findConflicts(context: StepContext, loaded: string) {
       `Port ${port} is used by ${holder}, but nginx needs it. Stop that program.`
     )
   })
-  const other = findSiteFile(nginx?.isValid ? nginx.output : '', answers.site)
+  const dump = nginx?.isValid ? nginx.output : ''
+  const other = findSiteFile(dump, answers.site)
+  const secure = dump.replaceAll(/#.*/g, '').match(/\blisten\s+(?:\S*:)?443\b[^;]*/g) ?? []
   return [
     ...ports,
     nginx?.isValid === false &&
@@ -71,6 +73,10 @@ function findConflicts(context: StepContext, loaded: string) {
     other !== undefined &&
       other !== loaded &&
       `nginx serves ${answers.site} already, in ${other}. Remove that site, or choose another name.`,
+    !isOurs &&
+      secure.length > 0 &&
+      !secure.some((line) => /\bdefault(_server)?\b/.test(line)) &&
+      'nginx has no default site on port 443, so Atelier could get the requests for unlisted names. Add default_server to "listen 443" of your main site.',
     !isOurs &&
       loaded === ENABLED &&
       server.stat(ENABLED) !== undefined &&

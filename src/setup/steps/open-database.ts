@@ -3,9 +3,8 @@ import { run, type Step, type StepContext, write } from '../step.ts'
 import { findOwnAddress } from './cluster.ts'
 import { psql } from './database.ts'
 
-/** Postgres knows the place of its file only once it is installed. */
-const ADD_RULE =
-  'file=$(psql -XAtc "show hba_file") && { grep -qxF "$1" "$file" || printf "\\n%s\\n" "$1" >> "$file"; }'
+/** Replaces the rule of an earlier run. Postgres knows the place of its file only once it is installed. */
+const SET_RULE = `sed -i -e "\\$a $1 # atelier setup" -e "/ # atelier setup$/d" "$(psql -XAtc "show hba_file")"`
 
 const AFTER_NETWORK = `# Postgres listens on the cluster's network only if that address exists when it starts.
 [Unit]
@@ -31,7 +30,7 @@ export function openDatabaseStep(context: StepContext): Step | undefined {
       const rule = `host atelier atelier ${network} scram-sha-256`
       return {
         actions: [
-          run('runuser', '-u', 'postgres', '--', 'sh', '-c', ADD_RULE, 'sh', rule),
+          run('runuser', '-u', 'postgres', '--', 'sh', '-c', SET_RULE, 'sh', rule),
           !isOpen && psql(`ALTER SYSTEM SET listen_addresses = '${[...addresses].join(',')}';\n`),
           !isOpen && write(`${PATHS.units}/${unit}.service.d/atelier.conf`, AFTER_NETWORK),
           !isOpen && run('systemctl', 'daemon-reload'),

@@ -91,7 +91,7 @@ await t.test('setup continues after it was killed with dpkg, and after each comm
     [...new Set(kills.match(/^[\w-]+/gm))].join(' '),
     'packages database configuration admin-account admin-group open-database certificate nginx ides reserves services backups doctor',
   )
-  t.match(await onFirst(setup), /^This server is set up/)
+  t.match(await onFirst(setup), /^Setup has nothing to change/)
 })
 
 await t.test(
@@ -133,8 +133,12 @@ await t.test('a fresh server replaces the lost one, from its daily backup', asyn
       --certificate-file fullchain.pem --key-file privkey.pem`)
   t.comment(output.slice(output.indexOf('[2/')))
   t.match(await onSpare('cat /etc/atelier/atelier.toml'), 'name = "Lab"')
-  const sessions = `ATELIER_ADDRESS=https://${SITE} ATELIER_TOKEN=$(cat) atelier session list`
-  await t.resolves(onSpare(sessions, token), 'the old token works')
+  const sessions = `curl --silent --header @- https://${SITE}/api/v1/sessions`
+  t.match(
+    await onSpare(sessions, `Authorization: Bearer ${token}`),
+    '"items"',
+    'the old token works',
+  )
   const ada = await signedIn(spare, AUTHORITY, PASSWORD)
   const session = await ada.start('jupyterlab')
   t.equal(session.node, 'first')

@@ -89,6 +89,7 @@ await t.test(
     t.match(await onFirst('systemctl show -P MemoryMax atelier-sessions.slice'), /^\d+$/)
     t.equal(await onFirst('systemctl show -P MemoryMin system.slice'), `${2 ** 30}`)
     t.equal(await onFirst('systemctl is-active atelier-backup.timer'), 'active')
+    t.equal(await onFirst('stat -c %a /home/ada'), '700')
     t.match(await onFirst('stat -c %a /var/backups/atelier /var/backups/atelier/*'), /^700\n600$/)
     const nginx = 'nginx -T 2> /dev/null | cksum'
     const before = await onFirst(nginx)
@@ -104,17 +105,18 @@ await t.test(
   },
 )
 
-await t.test('a second run changes nothing', async (t) => {
+await t.test('a second run changes nothing, and fails on a broken server', async (t) => {
+  await onFirst('systemctl stop nginx')
+  t.match(await first.run('atelier setup'), { code: 1, stderr: /systemctl start nginx/ })
+  await onFirst('systemctl start nginx')
   const before = await onFirst(STATE)
-  t.match(
-    await onFirst(`atelier setup ${FLAGS}`),
-    /^This server is set up, and nothing was changed/,
-  )
+  t.match(await onFirst(`atelier setup ${FLAGS}`), /^Setup has nothing to change/)
   t.equal(await onFirst(STATE), before)
 })
 
 await t.test('the server becomes a cluster, and keeps its settings and its kernel', async (t) => {
   await onFirst(`printf '# Ours\\n[site]\\nname = "Lab"\\n' >> /etc/atelier/atelier.toml`)
+  await onFirst(`atelier setup --cluster --network ${first.address}/16`)
   const values = { NETWORK: network }
   await site.follow(CLUSTER, { section: '1. The first server', folder: FOLDER, values })
   t.match(await onFirst('cat /etc/atelier/atelier.toml'), '# Ours\n[site]\nname = "Lab"')
@@ -169,8 +171,6 @@ await t.test('two nodes join, and the loss of one ends only its own sessions', a
 })
 
 await t.test('a new site file brings a load balancer to a node', async (t) => {
-  // The doctor of the first server would report the lost node.
-  await onFirst('atelier node remove node-3 --user ada')
   await onFirst(`atelier setup --balancer ${ownAddress} --site-file ${FOLDER}/site.atelier`)
   await copySiteFile(second)
   t.match(await onSecond(JOIN), 'Add port 8787 of this server to your load balancer')
