@@ -4,10 +4,11 @@ const SHARES_KUBERNETES =
 
 /**
  * The first two overload the machine on purpose. The others promise that no request fails, which holds only within the shipped
- * timeouts: 15 s for the restart of a node, and 3 s for a balancer's health check. A neighbour can starve a node for longer.
+ * timeouts: 15 s for the restart of a node, and 3 s for a balancer's health check or a connection to the database. A neighbour
+ * can starve a node for longer.
  */
 const RUNS_ALONE =
-  /^test\/long\/(course\/|kubernetes-load\/|services\/single-node-routing\.|upgrade\/node-by-node\.|cluster\/(balancers|dead-links|node-without-service|rolling-\w+)\.)/
+  /^test\/long\/(course\/|kubernetes-load\/|setup\/|services\/single-node-routing\.|upgrade\/node-by-node\.|cluster\/(balancers|dead-links|node-without-service|rolling-\w+)\.)/
 
 /** Returns whether a test needs the machine's network: installations for the registries, and Kubernetes for its pods. */
 export function usesMachineNetwork(name: string): boolean {

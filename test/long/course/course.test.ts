@@ -33,7 +33,7 @@ const HOMEWORK = `python -c 'import lecture; lecture.main()'
 Rscript -e 'library(lecture); cat("R has it\\n")'
 cat ${MATERIALS}/week1.txt
 touch ${MATERIALS}/week1.txt 2>/dev/null || echo read only
-find /srv/atelier/homes -mindepth 1 -maxdepth 1 '(' -readable -o -executable ')' -printf '%f\\n'`
+find /srv/atelier/homes -mindepth 1 -maxdepth 1 -type d '(' -readable -o -executable ')' -printf '%f\\n'`
 
 const storage = await dataDirectory(t)
 chmodSync(storage, 0o755)
@@ -90,7 +90,10 @@ async function arrive(name: string): Promise<ApiUser> {
   )
 }
 
-const homes = () => readdirSync(join(storage, 'homes')).toSorted()
+const homes = () =>
+  readdirSync(join(storage, 'homes'))
+    .filter((name) => name !== '.atelier-homes')
+    .toSorted()
 const accountsOn = ({ root }: typeof first) =>
   (readFileSync(`${root}/etc/passwd`, 'utf8').match(/^.*:\/srv\/atelier\/.*/gm) ?? []).toSorted()
 
