@@ -74,7 +74,7 @@ t.test('a user who is not in the backup keeps the new account', async (t) => {
   t.equal(other.uidOf('cyd'), fresh.homes.get('cyd'))
 })
 
-t.test('members whom a team has got on the new server get the ids of the backup', async (t) => {
+t.test('team members added on the new server get the ids of the backup', async (t) => {
   const { site, fresh, startOn } = await reinstalled(t)
   const teams = teamStore(database)
   const members = async () =>
