@@ -31,6 +31,7 @@ import { userCommand } from './commands/user-command.ts'
 import { versionsCommand } from './commands/versions-command.ts'
 import { loginCommands } from './commands/login-command.ts'
 import { sshCommands } from './commands/ssh-command.ts'
+import { withOwnUmask } from './own-umask.ts'
 import { withCommands } from './run-program.ts'
 import { withHint } from './usage-hints.ts'
 
@@ -69,9 +70,10 @@ export function atelierProgram(context: CliContext): Command {
     )
     .version(context.version)
     .addHelpText('after', WORDS)
+  const own = (command: Command) => withOwnUmask(command, context)
   const commands = [
-    startCommand(context),
-    setupCommand(context),
+    own(startCommand(context)),
+    own(setupCommand(context)),
     sessionCommand(context),
     jobCommand(context),
     scheduleCommand(context),
@@ -79,28 +81,28 @@ export function atelierProgram(context: CliContext): Command {
     ...sshCommands(context),
     ...loginCommands(context),
     ideCommand(context),
-    appCommand(context),
+    own(appCommand(context)),
     versionsCommand(context),
     signInCommand(context),
     tokenCommand(context),
     secretCommand(context),
     credentialCommand(context),
     configCommand(context),
-    doctorCommand(context),
-    backupCommand(context),
-    restoreCommand(context),
-    clusterCommand(context),
-    nodeCommand(context),
+    own(doctorCommand(context)),
+    own(backupCommand(context)),
+    own(restoreCommand(context)),
+    own(clusterCommand(context)),
+    own(nodeCommand(context)),
     userCommand(context),
     usageCommand(context),
     noticeCommand(context),
     auditCommand(context),
     metricsCommand(context),
     mailCommand(context),
-    launcherCommand(context),
-    nginxCommand(context),
-    pamCommand(context),
-    pluginCommand(context),
+    own(launcherCommand(context)),
+    own(nginxCommand(context)),
+    own(pamCommand(context)),
+    own(pluginCommand(context)),
     completionCommand(context, () => program),
   ]
   return withCommands(program, commands, context, withHint)

@@ -7,6 +7,7 @@ import { readConfig, withConfig, type ConfigOptions } from '../options/config-op
 import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
+import { withOwnUmask } from '../own-umask.ts'
 import { print, textTable } from '../print.ts'
 import { ideEnvironmentCommand } from './ide-environment-command.ts'
 import { ideFileCommands } from './ide-file-commands.ts'
@@ -49,8 +50,11 @@ export function ideCommand(context: CliContext): Command {
   const ide = new Command('ide')
     .summary('list, install, roll back and pack IDEs')
     .description('Commands for the IDEs that sessions run, and for their Python environments.')
-  const others = [...ideFileCommands(context), ideEnvironmentCommand(context)]
-  for (const each of [list, install, rollback, ...others]) ide.addCommand(each)
+  for (const each of [list, install, rollback, ...ideFileCommands(context)]) {
+    ide.addCommand(withOwnUmask(each, context))
+  }
+  // This command writes the user's files, so the user's umask applies.
+  ide.addCommand(ideEnvironmentCommand(context))
   return ide
 }
 

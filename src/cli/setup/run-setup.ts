@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { delimiter, resolve } from 'node:path'
-import { umask } from 'node:process'
 import { carryOut, runCommand, StepFailure } from '../../setup/carry-out.ts'
 import { closingText } from '../../setup/closing-text.ts'
 import { describeSteps } from '../../setup/describe-plan.ts'
@@ -38,8 +37,6 @@ export async function runSetup(context: CliContext, flags: SetupFlags): Promise<
   })
   await lock.acquire()
   try {
-    // Users must be able to run the IDEs, whatever the umask of root is.
-    umask(0o022)
     await planAndRun(context, flags, server)
   } finally {
     await lock.release()
@@ -123,7 +120,7 @@ async function collectInput(
     record: parseRecord(server.read(PATHS.record)),
     origin: await readOrigin(flags),
   }
-  // Nobody should answer questions in vain.
+  // Checks the server first, so that administrators answer no questions in vain.
   const problem = findServerRefusal(known)
   if (problem !== undefined) throw refusal([problem])
   const questions = new Questions(flags, findTerminal(context))
