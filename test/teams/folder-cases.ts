@@ -125,6 +125,19 @@ export async function checkFolders(t: Test, disk: TeamDisk): Promise<void> {
     t.equal(await textOf(ann, cached), 'x')
   })
 
+  await t.test("a repair lets editors delete a colleague's file in a sticky folder", async (t) => {
+    const team = disk.team(editors)
+    await as(ann, () => {
+      fs.mkdirSync(team.at('results'))
+      fs.chmodSync(team.at('results'), 0o1770)
+      fs.writeFileSync(team.at('results/old'), '')
+    })
+    const deletes = () => can(bob, () => fs.unlinkSync(team.at('results/old')))
+    t.notOk(await deletes())
+    t.strictSame(leftBy(team.apply(editors)), [])
+    t.ok(await deletes())
+  })
+
   await t.test('a folder whose replacement was interrupted gets all its files back', async (t) => {
     const team = disk.team(editors)
     await as(keeper, () => {

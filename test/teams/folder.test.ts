@@ -97,7 +97,8 @@ t.test('team folders on a local disk', async (t) => {
       t.equal(problemOf('missing'), null)
       t.strictSame(fs.readdirSync(join(base, 'missing')), ['.atelier-teams'])
       fs.chmodSync(join(base, 'missing'), 0o777)
-      for (const name of ['missing', ann.name]) t.match(problemOf(name), /install -d -m 755 -o \d+/)
+      for (const name of ['missing', ann.name])
+        t.match(problemOf(name), /install -d -m 755 \S+ && chown \d+/)
     },
   )
 })

@@ -66,6 +66,8 @@ export const teamReport = z.object({
   fingerprints: z.record(z.string(), z.string()).default(() => ({})),
   /** In a preview: the group of the folder. */
   group: grant.optional(),
+  /** After `try`: whether the system's `mkdir` gives folders in a team a wrong mode. Release 0.4.0 lacks it. */
+  isMkdirWrong: z.boolean().optional(),
 })
 
 /** See `teamReport`. */

@@ -28,8 +28,17 @@ export interface Entry {
  */
 export type EntryStep = 'keep' | 'private' | 'system' | 'share' | 'take' | 'seize'
 
-/** The setuid and setgid bits. A program that colleagues can change must not have them. */
+/** The setuid and setgid bits. */
 export const SET_IDS = 0o6000
+const STICKY = 0o1000
+
+/**
+ * Returns the bits of a mode that have no place in a team folder. A program that colleagues can change must not be setuid or
+ * setgid. In a sticky folder, editors cannot replace or delete the files of colleagues.
+ */
+export function forbiddenBits({ isFolder, mode }: Pick<Entry, 'isFolder' | 'mode'>): number {
+  return mode & (isFolder ? STICKY : SET_IDS)
+}
 
 /** Decides what an entry needs so that exactly the members have their access. */
 export function entryStep(entry: Entry): EntryStep {
@@ -43,5 +52,5 @@ export function entryStep(entry: Entry): EntryStep {
   if (!mayOpen) return 'private'
   if (owner === 'reader') return 'seize'
   if (owner === 'stranger') return 'take'
-  return entry.isCurrent && (isFolder || (mode & SET_IDS) === 0) ? 'keep' : 'share'
+  return entry.isCurrent && forbiddenBits(entry) === 0 ? 'keep' : 'share'
 }

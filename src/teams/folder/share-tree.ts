@@ -2,7 +2,7 @@ import * as fs from 'node:fs'
 import type { TeamWork, UnchangedReason } from '../../launcher/service/team-folders.ts'
 import { succeeds } from '../../system/fallbacks.ts'
 import { ACL_NAMES, type AclKind, buildAcl, grantsIn } from './acl.ts'
-import { type EntryStep, entryStep, SET_IDS, type TeamRelation } from './entry-step.ts'
+import { type EntryStep, entryStep, forbiddenBits, type TeamRelation } from './entry-step.ts'
 import { HardLinks } from './hard-links.ts'
 import { attributes, type FolderOwner } from './folder-owner.ts'
 import type { Progress } from './progress.ts'
@@ -103,8 +103,9 @@ export class SharedTree {
   }
 
   #setAcl(pinned: string, found: fs.Stats): void {
+    const forbidden = forbiddenBits({ isFolder: found.isDirectory(), mode: found.mode })
     this.#deps.keeper.as(found.uid, () => {
-      if (found.isFile() && found.mode & SET_IDS) fs.chmodSync(pinned, found.mode & 0o777)
+      if (forbidden !== 0) fs.chmodSync(pinned, found.mode & 0o7777 & ~forbidden)
       attributes.write(pinned, this.#aclOf(found))
     })
   }

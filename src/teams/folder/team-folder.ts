@@ -11,7 +11,7 @@ import { recordDeletion, requireUnreserved } from './deleted-teams.ts'
 import { attributes, exists, FolderOwner, lockByte } from './folder-owner.ts'
 import { Progress } from './progress.ts'
 import { SharedTree } from './share-tree.ts'
-import { openDirectory, prepareDirectory, tryAcls } from './teams-directory.ts'
+import { isMkdirWrong, openDirectory, prepareDirectory, tryAcls } from './teams-directory.ts'
 
 /**
  * Does one order for a team's folder, in a process of root that does nothing else. It ends early if `send` throws.
@@ -35,7 +35,10 @@ export function workOnTeamFolder(work: TeamWork, send: (report: TeamReport) => v
 type Operation = (work: TeamWork, folder: string, progress: Progress) => void
 
 const OPERATIONS: Readonly<Record<TeamWork['operation'], Operation>> = {
-  try: (work) => void becomeKeeper(work, { triesAcls: true }),
+  try(work, _folder, { report }) {
+    const { kind } = becomeKeeper(work, { triesAcls: true })
+    report.isMkdirWrong = isMkdirWrong(work.directory, kind)
+  },
 
   create(work, folder) {
     becomeKeeper(work, { triesAcls: true })

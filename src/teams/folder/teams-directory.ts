@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { pid, umask } from 'node:process'
@@ -25,7 +26,7 @@ export function openDirectory({ directory, keeper }: TeamWork): { kind: AclKind;
   const found = fs.statSync(directory, { throwIfNoEntry: false })
   if (found?.uid !== keeper.uid || (found.mode & 0o027) !== 0o005) {
     throw new Error(
-      `${directory} must belong to ${keeper.name} and have the mode 755. An administrator runs, on the file server if there is one: install -d -m 755 -o ${keeper.uid} ${directory}`,
+      `${directory} must belong to ${keeper.name} and have the mode 755. An administrator runs, on the file server if there is one: install -d -m 755 ${directory} && chown ${keeper.uid} ${directory}`,
     )
   }
   if (fs.readFileSync('/proc/sys/fs/protected_hardlinks', 'utf8').trim() !== '1') {
@@ -53,4 +54,26 @@ export function tryAcls(directory: string, kind: AclKind, keeper: FolderOwner): 
     fs.rmSync(folder, { recursive: true })
   }
   throw new Error(`ACLs do not work on the file system of ${directory} (${finding}).`)
+}
+
+/**
+ * Returns whether the command `mkdir` gives a folder in a team another mode than the system call does. That of uutils 0.8
+ * derives the mode from the ids in the ACL, and these two ids lead to the sticky bit.
+ */
+export function isMkdirWrong(directory: string, kind: AclKind): boolean {
+  // Only the keeper can enter the outer folder, so the accounts with these ids get no access.
+  const outer = fs.mkdtempSync(join(directory, `.try-${pid}-`))
+  const grants = [1000, 1001].map((id) => ({ isGroup: false, id, canWrite: true }))
+  const team = join(outer, 'team')
+  const [byCall, byCommand] = [join(team, 'by-call'), join(team, 'by-command')]
+  try {
+    umask(0o022)
+    fs.mkdirSync(team)
+    attributes.write(team, buildAcl(kind, grants, { mode: 0, isFolder: true }))
+    fs.mkdirSync(byCall)
+    execFileSync('mkdir', ['--', byCommand], { stdio: 'ignore' })
+    return fs.statSync(byCommand).mode !== fs.statSync(byCall).mode
+  } finally {
+    fs.rmSync(outer, { recursive: true })
+  }
 }
