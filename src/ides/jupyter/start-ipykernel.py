@@ -2,7 +2,8 @@
 #
 # An environment may lack the packages of notebooks, or may be incomplete because
 # Atelier still copies them. Then they come from the template for the same version of Python. The kernel waits only for
-# pip, which is copied first, so that `%pip install` works in the first cell.
+# pip, which is copied first, so that `%pip install` works in the first cell. A file system with noexec loads no compiled
+# code, so there the template's packages with such code also come from the template.
 #
 # ATELIER_KERNELS is the folder of the templates. ATELIER_KERNEL_STEP is set for an early kernel (early_kernel.py), and
 # ATELIER_UNTRUSTED in a folder whose code must not run unasked.
@@ -11,7 +12,7 @@ import sys
 # Python puts the folder of this file or the working folder first, and neither must replace a module.
 if not getattr(sys.flags, "safe_path", sys.flags.isolated):
     del sys.path[0]
-import gc, glob, importlib.util, os, time
+import gc, glob, importlib.machinery, importlib.util, os, time
 name = "python%d.%d" % sys.version_info[:2]
 lent = os.path.realpath(os.path.join(os.environ.pop("ATELIER_KERNELS", ""), name, "lib", name, "site-packages"))
 preparing = os.path.join(sys.prefix, ".preparing")
@@ -22,6 +23,17 @@ if os.path.exists(preparing):
         time.sleep(0.02)
 elif not all(map(importlib.util.find_spec, ("ipykernel", "ipywidgets", "nbformat"))):
     sys.path.append(lent)
+
+class CompiledPackages:
+    """Finds these packages in the template."""
+    def __init__(self, names):
+        self.names = names
+    def find_spec(self, name, path=None, target=None):
+        return importlib.machinery.PathFinder.find_spec(name, [lent]) if name in self.names else None
+
+if os.statvfs(sys.prefix).f_flag & os.ST_NOEXEC:
+    libraries = glob.glob(glob.escape(lent) + "/*/**/*.so", recursive=True)
+    sys.meta_path.insert(0, CompiledPackages({os.path.relpath(file, lent).split("/")[0] for file in libraries}))
 
 def import_kernel():
     # Imports leave almost no garbage, so collections would only slow them down.

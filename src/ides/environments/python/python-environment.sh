@@ -40,7 +40,7 @@ enter_environment() {
       add_uv
       add_jupyter_commands
     fi
-    if [ ! -e "$environment/bin/pip" ] || [ "${1:-}" = incomplete ]; then lend_pip; fi
+    if [ ! -x "$environment/bin/pip" ] || [ "${1:-}" = incomplete ]; then lend_pip; fi
   fi
   export PATH="$environment/bin:$PATH"
 }
@@ -71,7 +71,8 @@ add_jupyter_commands() {
   fi
 }
 
-# Makes the command `pip` work without changing the environment. uv and pixi create environments without pip.
+# Makes the command `pip` work without changing the environment. uv and pixi create environments without pip, and
+# a home that is mounted with noexec runs no commands.
 lend_pip() {
   bin=$ATELIER_DIRECTORY/pip
   if [ ! -x "$bin/pip3" ]; then

@@ -68,12 +68,18 @@ export const home: Check = {
     const reported = (text: string) =>
       text.replaceAll('NAME', account.name).replaceAll('HOME', account.home)
     if (trouble !== undefined) return failed(reported(trouble[0]), reported(trouble[1]))
-    const [ms, real = account.home] = printed.split('\n')
+    const [ms, programs, real = account.home] = printed.split('\n')
     const each = Number(ms) / FILES
     const mount = findRemoteMount(real)
     const place = mount ? `${account.home} on ${mount.source} (${mount.type})` : account.home
     const risk = mount && mountRisk(mount, { isCluster: context.config.cluster.enabled })
     if (risk !== undefined) return warning(`The home directory is ${place}. ${risk[0]}`, risk[1])
+    if (programs === 'noexec') {
+      return warning(
+        `${place} is mounted with noexec, so programs and compiled packages that users install there do not work.`,
+        'Mount it with exec, or install these packages for all users: docs/administrators/hardened-servers.md',
+      )
+    }
     const says = `${place} belongs to ${account.name}, locks work, and a small file takes ${each.toFixed(1)} ms`
     if (each < SLOW_MS) return ok(`${says}.`)
     return warning(

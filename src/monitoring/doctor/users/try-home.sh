@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# Prints a word for the problem, or the time in ms for $3 files and the real path of the home.
+# Prints a word for the problem, or three lines: the time in ms for $3 files, whether programs can run, and the real path
+# of the home.
 # $1 is the home directory, $2 a new folder in it.
 say() { echo "$1"; exit 0; }
 [ -e "$1" ] || say missing
@@ -18,4 +19,5 @@ began=$(date +%s%N)
 for file in $(seq "$3"); do echo "$file" >"$file" || say full; done
 ended=$(date +%s%N)
 echo $(((ended - began) / 1000000))
+if chmod u+x renamed && [ ! -x renamed ]; then echo noexec; else echo exec; fi
 cd -P .. && pwd
