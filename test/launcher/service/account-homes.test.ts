@@ -32,7 +32,7 @@ t.test(
     const homes = await dataDirectory(t)
     for (const program of ['stat', 'find', 'mktemp', 'tar']) {
       // The other node finishes just after this program has run.
-      const overtaken = `${program}() { command ${program} "$@" || :; install -d -o 70001 "$home"; }`
+      const overtaken = `${program}() { command ${program} "$@" || :; mkdir -p "$home"; chown 70001 "$home"; }`
       const args = ['homes', homes, homes, 'create', program, '70001']
       const { exitCode } = await execa('sh', ['-c', `${overtaken}\n${HOMES}`, ...args], {
         reject: false,

@@ -53,8 +53,8 @@ async function read(): Promise<AccountFiles> {
 }
 
 async function run(command: Command, what = command[0]): Promise<string> {
-  // timeout(1) also ends the children of a script, which may wait for a file server.
-  const ended = await execa('timeout', ['--signal=KILL', `${COMMAND_SECONDS}`, ...command], {
+  // timeout(1) also ends the children of a script, which may wait for a file server. That of Ubuntu cannot with KILL.
+  const ended = await execa('timeout', ['--kill-after=2', `${COMMAND_SECONDS}`, ...command], {
     env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', LC_ALL: 'C' },
     extendEnv: false,
     cwd: '/',

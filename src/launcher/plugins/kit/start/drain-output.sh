@@ -5,7 +5,10 @@
 # Copies its input to its output. While the disk is full, it discards the input, because the job must neither wait nor get SIGPIPE.
 atelier_drain() {
   PATH=/usr/local/bin:/usr/bin:/bin
-  until cat; do
+  # The cat of uutils stops ignoring these two signals. GNU's env can block signals only from version 8.31.
+  set -- env --block-signal=BUS,SEGV
+  "$@" true || set --
+  until "$@" cat; do
     until printf '\n[… some output is missing, because it could not be stored …]\n'; do
       if timeout -s KILL 1 cat >/dev/null; then return; fi
     done
