@@ -193,10 +193,18 @@ function clusterOptions(
     node: keys.node_path ?? local.command,
     installation: keys.installation_path ?? installationOf(local.before[0] ?? ''),
   }
-  const umask = `--umask=${config.launcher.umask}`
+  const umask = config.launcher.umask === undefined ? [] : [`--umask=${config.launcher.umask}`]
   const batch = (...own: string[]) => ({
     command: local.command,
-    args: [...local.before.slice(0, -1), type, ...flags, ...accountFlags, umask, ...own, ...args],
+    args: [
+      ...local.before.slice(0, -1),
+      type,
+      ...flags,
+      ...accountFlags,
+      ...umask,
+      ...own,
+      ...args,
+    ],
   })
   return {
     name,

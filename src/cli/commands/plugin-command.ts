@@ -6,7 +6,7 @@ import { gridEnginePlugin } from '../plugins/grid-engine-plugin.ts'
 import { kubernetesPlugin } from '../plugins/kubernetes-plugin.ts'
 import { pluginCheckCommand } from './plugin-check-command.ts'
 import { UNIT_CGROUP_FILE, withPluginFlags, type PluginFlags } from '../plugins/plugin-flags.ts'
-import { toLogin, withLoginFlags, type LoginFlags } from '../plugins/login-flags.ts'
+import { toLogin, withLoginFlags, type LoginFlags, UMASK_HELP } from '../plugins/login-flags.ts'
 import { pluginDeps } from '../plugins/plugin-deps.ts'
 
 export function pluginCommand(context: CliContext): Command {
@@ -47,7 +47,7 @@ export function pluginCommand(context: CliContext): Command {
   })
     .requiredOption('--scratch-path <directory>', 'the directory for the records of jobs')
     .option('--plugin-name <name>', 'the name of this Launcher cluster', 'Slurm')
-    .option('--umask <octal>', 'the umask of jobs', '0022')
+    .option('--umask <octal>', UMASK_HELP)
     .option('--ides-directory <directory>', 'the directory of the IDEs, which containers see')
     .action((options: SlurmOptions) => runSlurm(context, options))
   return new Command('plugin')
@@ -84,7 +84,7 @@ async function runPlugin(context: CliContext, options: PluginOptions): Promise<v
 
 interface SlurmOptions extends PluginFlags {
   readonly scratchPath: string
-  readonly umask: string
+  readonly umask?: string
   readonly idesDirectory?: string
 }
 

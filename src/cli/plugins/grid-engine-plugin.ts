@@ -1,6 +1,7 @@
 import { Command } from 'commander'
 import { describe } from '../describe.ts'
 import { withPluginFlags } from './plugin-flags.ts'
+import { UMASK_HELP } from './login-flags.ts'
 
 /** `atelier plugin grid-engine`. The kit reads the flags itself, as it does in the plugins of others. */
 export function gridEnginePlugin(): Command {
@@ -17,7 +18,7 @@ export function gridEnginePlugin(): Command {
   })
     .requiredOption('--scratch-path <directory>', 'the directory for the records of jobs')
     .option('--plugin-name <name>', 'the name of this Launcher cluster')
-    .option('--umask <octal>', 'the umask of jobs (default: 0022)')
+    .option('--umask <octal>', UMASK_HELP)
     .action(async () => {
       const { runBatchPlugin } = await import('../../launcher/plugins/kit/index.ts')
       const { gridEngine } = await import('../../launcher/plugins/grid-engine/plugin.ts')

@@ -46,8 +46,11 @@ export const launcherTable = z
       otherwise: 'none: Atelier does not check',
       example: '/home/.atelier-homes',
     }),
-    umask: octalMask.default('0022').register(KEY_FACTS, {
-      description: 'The umask of sessions, in octal.',
+    umask: octalMask.optional().register(KEY_FACTS, {
+      description:
+        'The umask of all sessions and jobs, in octal, whatever their login has. It does not apply on Kubernetes.',
+      otherwise: "the stricter of 0022 and the umask of the user's login",
+      example: '0027',
       right: 'three octal digits, such as "027"',
     }),
     private_ports: z.enum(['none', 'apps', 'all']).default('apps').register(KEY_FACTS, {

@@ -53,6 +53,7 @@ import { accountProgram } from './users/account-program.ts'
 import { assignedAccounts } from './users/assigned-accounts.ts'
 import { pamService } from './users/pam-service.ts'
 import { signIn } from './users/sign-in.ts'
+import { umask } from './users/umask.ts'
 import { user } from './users/user.ts'
 
 /** All checks, in the order of the report. */
@@ -94,6 +95,7 @@ export const SUITE: readonly Check[] = [
   signIn,
   homeMarker,
   home,
+  umask,
   jobOutput,
   teamFolders,
   mail,

@@ -58,6 +58,12 @@ t.test(
   },
 )
 
+t.test('a job has the umask that PAM sets', async (t) => {
+  const { pam } = notingService(t, 'session required pam_umask.so umask=0077 nousergroups')
+  const done = await ended(await startJobs(t, { pam }), job(await makeAccount(t), 'umask'))
+  t.equal(output(done), '0077\n')
+})
+
 t.test('a job with a PAM session waits for room in its outputs, and loses nothing', async (t) => {
   const jobs = await startJobs(t, { pam: notingService(t).pam })
   const script = `/usr/bin/python3 -c 'import os; print(os.get_blocking(1), os.get_blocking(2))'`

@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process'
+import { appendFileSync } from 'node:fs'
 import { chmod, chown } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
@@ -86,6 +87,15 @@ t.test('problems with accounts and home directories', async (t) => {
     await chmod(home, 0o700)
     t.match((await look('home')).of('home'), /^(ok|warning): .* locks work/)
     t.equal(execFileSync('find', [home, '-name', '.atelier-doctor*'], { encoding: 'utf8' }), '')
+  })
+
+  t.test('a umask that is looser than that of a login', async (t) => {
+    appendFileSync(join(home, '.profile'), 'echo Welcome; umask 027\n')
+    const finding = async (umask: string) =>
+      (await look('umask', { 'launcher.umask': umask })).of('umask')
+    const login = `and a login of ${user} has 0027.`
+    t.match(await finding('0022'), `warning: launcher.umask is 0022, ${login}`)
+    t.equal(await finding('077'), `ok: launcher.umask is 077, ${login}`)
   })
 
   t.test('home directories that are not mounted', async (t) => {

@@ -17,8 +17,8 @@ const DEFAULT_PATH = '/usr/local/bin:/usr/bin:/bin'
 
 /** How jobs switch to their accounts. */
 export interface Login {
-  /** The umask of their processes, in octal. */
-  readonly umask: string
+  /** The umask of their processes; see `StartOptions`. */
+  readonly umask: string | undefined
   /** A file that exists only while home directories are mounted; undefined if there is none. */
   readonly homeMarker: string | undefined
   /** How to open PAM sessions: the service, and the program of src/system/pam/session.ts. Undefined to open none. */
@@ -26,7 +26,7 @@ export interface Login {
 }
 
 /** The default login, without PAM. */
-export const PLAIN_LOGIN: Login = { umask: '0022', homeMarker: undefined, pam: undefined }
+export const PLAIN_LOGIN: Login = { umask: undefined, homeMarker: undefined, pam: undefined }
 
 /** Returns the basic environment of a job's account. Variables from PAM and the login shell override it. */
 function loginEnvironment({ home, name, shell }: Account): Record<string, string> {

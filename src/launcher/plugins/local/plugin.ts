@@ -34,7 +34,7 @@ export interface LocalPluginOptions extends ServerOptions {
    * itself. Without it, only our own account has access.
    */
   readonly serverUser?: string | undefined
-  /** How jobs switch to their accounts. The default is umask 0022 without PAM sessions. */
+  /** How jobs switch to their accounts. By default, they open no PAM sessions. */
   readonly login?: Login | undefined
   /** How many hours ended jobs are kept. Default 24. */
   readonly jobExpiryHours?: number | undefined

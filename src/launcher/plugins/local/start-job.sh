@@ -14,6 +14,7 @@ start_time() { shift 19; echo "$1"; }
   trap 'terminated=yes' TERM
   realtime=33
   while [ $((realtime += 1)) -le 64 ]; do trap : "$realtime"; done
+  inherited_umask=$(umask)
   umask 077
   cd "$1" || exit 1
 
@@ -34,15 +35,16 @@ start_time() { shift 19; echo "$1"; }
   shift
 
   # If the command cannot start, the last line in this file is the reason.
-  ( exec "$@" ) 3> trouble
+  ( umask "$inherited_umask"; exec "$@" ) 3> trouble
   code=$?
 
   # 142: PAM took too long, and SIGALRM ended the login. Often its modules wait for the home directory.
   if [ "$code" = 142 ] && [ -n "$(tail -n 1 trouble)" ]; then
     { timeout -s KILL 3 stat "$ATELIER_HOME"; } > /dev/null 2>&1
-    if [ $? = 137 ]; then
-      echo "Your home directory $ATELIER_HOME does not respond. Please tell an administrator." >> trouble
-    fi
+    # GNU's timeout exits with 137, and that of Ubuntu with 124.
+    case $? in
+      124 | 137) echo "Your home directory $ATELIER_HOME does not respond. Please tell an administrator." >> trouble ;;
+    esac
   fi
 
   # Notes a full disk, because it may have space again when a plugin sees the end. A link needs no space.

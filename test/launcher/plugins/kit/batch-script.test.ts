@@ -56,6 +56,20 @@ t.test('each task of the job that has the permit begins once in each round', asy
   t.strictSame(codes, [0, 0, NO_PERMIT, 0, NO_PERMIT])
 })
 
+t.test("a job has the site's umask, or else the stricter of 0022 and its login's", async (t) => {
+  const cases = [
+    { profile: 'umask 077', expected: '0077' },
+    { profile: 'umask 007', expected: '0027' },
+    { profile: 'umask 002', expected: '0022' },
+    { profile: 'umask 077; exec cat', expected: '0077' },
+    { profile: 'umask 077', umask: '0002', expected: '0002' },
+  ]
+  for (const { expected, ...options } of cases) {
+    const [stdout] = await startScript(t, 'umask', options).ended
+    t.equal(stdout, `${expected}\n`, JSON.stringify(options))
+  }
+})
+
 t.test('a job has the functions that its profile exports', async (t) => {
   const profile = `spack() { echo "it's $1"; }; export -f spack`
   t.strictSame(await startScript(t, 'spack here', { profile }).ended, ["it's here\n", '', '0\n'])

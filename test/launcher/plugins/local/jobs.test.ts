@@ -250,6 +250,14 @@ t.test('a job has the default umask and a private directory', async (t) => {
   t.equal(readFileSync(job.stdout.path, 'utf8'), '0022\n700\n')
 })
 
+t.test('a job inherits a strict umask, as PAM sets it', async (t) => {
+  const jobs = await startJobs(t, shortDirectory(t))
+  const before = process.umask(0o027)
+  const job = await jobs.submit(shell('umask'))
+  await until(() => job.hasEnded || undefined).finally(() => process.umask(before))
+  t.equal(readFileSync(job.stdout.path, 'utf8'), '0027\n')
+})
+
 t.test('if the leader is killed, the processes of its job are killed too', async (t) => {
   const jobs = await startJobs(t, shortDirectory(t))
   const job = await jobs.submit(shell('echo $$; exec sleep 1000'))

@@ -7,7 +7,7 @@ import type { SubmittedJob } from '../../../service/plugin-requests.ts'
 import type { ScriptOptions } from '../batch-system.ts'
 import { maySee, type JobRequest, jobNotFound, hasExpired } from '../job-record.ts'
 import { ScratchLock } from '../scratch-lock.ts'
-import { batchScript } from '../start/batch-script.ts'
+import { type BatchScriptOptions, batchScript } from '../start/batch-script.ts'
 import { submittedProgram } from '../submitted-program.ts'
 import { findRecord } from './adoption.ts'
 import type { AccountCommands } from './commands.ts'
@@ -32,8 +32,8 @@ interface BatchJobsDeps extends Pick<BatchDeps, 'system' | 'accounts' | 'log'> {
   /** Runs the programs that access homes. These may not respond, so the batch system has its own. */
   readonly commands: AccountCommands
   readonly scratchPath: string
-  /** The umask of jobs, in octal. */
-  readonly umask: string
+  /** The umask of jobs; see `StartOptions`. */
+  readonly umask?: string | undefined
   /** How long ended jobs are kept, in ms. */
   readonly expiryMs: number
   /** The pause between two looks at the batch system while jobs are likely to change, in ms. */
@@ -216,7 +216,7 @@ export class BatchJobs {
 function scriptOf(
   { folder, home, attempt }: BatchRecord,
   request: SubmittedJob,
-  options: ScriptOptions & { readonly umask: string; readonly idVariable: string | undefined },
+  options: ScriptOptions & Pick<BatchScriptOptions, 'umask' | 'idVariable'>,
 ): string {
   const program = options.program ?? plainProgram(request)
   // The agent measures its session itself.

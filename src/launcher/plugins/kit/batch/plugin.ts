@@ -23,8 +23,8 @@ import { requireRunning } from '../job-record.ts'
 export interface BatchPluginOptions extends ClusterPluginOptions {
   /** The directory for the records of jobs. */
   readonly scratchPath: string
-  /** The umask of jobs, in octal. */
-  readonly umask: string
+  /** The umask of jobs; see `StartOptions`. */
+  readonly umask?: string | undefined
 }
 
 /** Creates the batch system of a plugin. Atelier's own plugins get more than the public context. */

@@ -26,7 +26,7 @@ const flags = z.object({
   umask: z
     .string()
     .regex(/^[0-7]{3,4}$/)
-    .default('0022'),
+    .optional(),
 })
 
 /** Parses the flags of a plugin. Throws an Error that names each invalid one. */

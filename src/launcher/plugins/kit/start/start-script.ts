@@ -6,7 +6,7 @@ const SAVE_LOGIN = programText(new URL('save-login.sh', import.meta.url))
 
 /** What differs between plugins in the start of a job. */
 export interface StartOptions {
-  /** The umask of the job's processes, in octal. By default, it stays as it is. */
+  /** The umask of the job's processes, in octal. Default: the stricter of 0022 and that of the login. */
   readonly umask?: string | undefined
   /**
    * Lines of bash that run in the login shell after the user's startup files, for example to load modules. The job gets the

@@ -31,7 +31,7 @@ atelier_read_login() {
   done
 }
 
-# Gives this shell the variables and limits of a login shell.
+# Gives this shell the variables, the limits and the umask of a login shell.
 atelier_log_in() {
   ATELIER_LOGIN='' ATELIER_LOGIN_STATUS=''
   command eval "$(atelier_read_login)"
@@ -54,15 +54,19 @@ atelier_log_in() {
   esac
 }
 
+# Sets the site's umask. Without one, it only takes the right to write from other accounts.
+atelier_apply_umask() { umask "${GIVEN_UMASK:-go-w}"; }
+
 # Prepares this shell for the job's program, in the working directory $1. Closes descriptor 3.
 atelier_start() {
-  if [ -n "$GIVEN_UMASK" ]; then umask "$GIVEN_UMASK"; fi
+  atelier_apply_umask
   export PATH LANG="${LANG:-C.UTF-8}"
   atelier_variables
   atelier_require_directory "$1"
   # The user's own programs must not write there, because root may read it.
   exec 3>&-
   atelier_log_in
+  atelier_apply_umask
   atelier_variables
   cd -- "$1" || exit 126
   unset OLDPWD
