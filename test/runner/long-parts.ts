@@ -42,6 +42,16 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'test/fixtures/kubernetes/',
   ],
   cluster: ['cluster/', 'nginx/', 'src/gateway/', 'src/wiring/', 'src/nodes/'],
+  coreutils: [
+    'src/api/projects/find-projects.sh',
+    'src/files/disks/',
+    'src/ides/environments/',
+    'src/jobs/scripts/',
+    'src/launcher/plugins/kit/start/',
+    'src/launcher/plugins/local/',
+    'src/launcher/service/accounts/',
+    'src/teams/folder/',
+  ],
   course: [
     'src/auth/accounts/',
     'src/ides/environments/python/group-packages.sh',
@@ -84,6 +94,14 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/web/gpus/',
   ],
   'grid-engine': ['src/launcher/plugins/grid-engine/'],
+  hardened: [
+    'src/cli/own-umask.ts',
+    'src/ides/environments/python/',
+    'src/ides/jupyter/start-ipykernel.py',
+    'src/launcher/plugins/kit/start/',
+    'src/launcher/plugins/local/start-job.sh',
+    'src/supervisor/',
+  ],
   helm: ['helm/'],
   identity: ['src/audit/', 'src/auth/', 'src/web/users/', 'test/fixtures/identity/'],
   installation: [

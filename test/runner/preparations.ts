@@ -29,6 +29,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
     LAST_RELEASE.version,
   ],
   [/^chart\//, IMAGES, 'atelier'],
+  [/^coreutils\//, 'test/long/coreutils/install.sh'],
   [
     /^(course\/|setup\/three-nodes\.|systems\/rpm-setup\.)/,
     'test/fixtures/hosts/debian-root.sh',
