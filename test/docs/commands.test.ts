@@ -35,6 +35,26 @@ t.test('each npm script on the pages exists', (t) => {
   t.end()
 })
 
+t.test('no page uses install with /dev/stdin, which replaces no file on Ubuntu 26.04', (t) => {
+  const pages = userPages().filter(({ text }) => /\binstall .*\/dev\/stdin/.test(text))
+  t.strictSame(
+    pages.map(({ file }) => file),
+    [],
+  )
+  t.end()
+})
+
+t.test(
+  'no page gives install a numeric owner, which Ubuntu 26.04 refuses without an account',
+  (t) => {
+    t.strictSame(
+      shown.filter(({ line }) => /^install .*-[og] \d/.test(line)),
+      [],
+    )
+    t.end()
+  },
+)
+
 t.test('each systemd unit on the pages exists', (t) => {
   const units = userPages().flatMap(({ file, text }) => {
     const named = text.match(/\batelier[a-z-]*\.(?:service|socket|slice)\b/g) ?? []
