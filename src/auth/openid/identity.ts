@@ -41,6 +41,8 @@ interface ClaimRules {
   readonly trustsPlainNames: boolean
   /** Whether Atelier derives the names of accounts, so that a user's name may have any printable characters. */
   readonly derivesNames?: boolean
+  /** The claim whose address the administrator trusts for mail, in place of a verified `email`. It admits no user. */
+  readonly mailClaim?: string | undefined
   /** The claims with groups or roles. */
   readonly groups: readonly string[]
 }
@@ -51,6 +53,7 @@ export function claimRules(config: Pick<Config, 'auth' | 'accounts'>): ClaimRule
     domains: config.auth.openid_domains,
     trustsPlainNames: config.auth.openid_trust_plain_names,
     groups: config.auth.openid_groups_claims,
+    mailClaim: config.auth.openid_mail_claim,
     derivesNames: config.accounts.uids !== undefined,
   }
 }
@@ -65,7 +68,8 @@ export function parseIdentity(claims: Claims, rules: ClaimRules): Identity {
     uid: claims['uidNumber'],
     gid: claims['gidNumber'],
     home: claims['homeDirectory'],
-    email: verifiedAddress(claims),
+    email:
+      rules.mailClaim === undefined ? verifiedAddress(claims) : claimOf(claims, rules.mailClaim),
   })
 }
 
@@ -178,7 +182,8 @@ function verifiedAddress(claims: Claims): string | undefined {
   return isVerified && typeof email === 'string' ? email : undefined
 }
 
-function isEntra(issuer: unknown): boolean {
+/** Returns whether this is the issuer of one tenant of Entra ID. */
+export function isEntra(issuer: unknown): boolean {
   return typeof issuer === 'string' && ENTRA_TENANT.test(issuer)
 }
 

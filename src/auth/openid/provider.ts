@@ -199,7 +199,8 @@ export class OpenIdProvider {
 
   #requestedClaims(): readonly string[] {
     const { config } = this.#live
-    const names = [config.auth.openid_user_claim, ...config.auth.openid_groups_claims]
+    const { openid_user_claim, openid_mail_claim, openid_groups_claims } = config.auth
+    const names = [openid_user_claim, openid_mail_claim ?? [], openid_groups_claims].flat()
     return names.map((name) => name.split('.', 1)[0] ?? name)
   }
 

@@ -192,6 +192,13 @@ export const authTable = z
         'The claim that contains the name of the account. Choose one that users cannot change themselves.',
       reloadable: true,
     }),
+    openid_mail_claim: shortText.optional().register(KEY_FACTS, {
+      description:
+        "The claim that contains a user's address for mail. Atelier trusts it without verification, so choose one that users cannot change themselves. It does not decide who may sign in.",
+      otherwise: 'the claim email, if the provider has verified it',
+      example: 'email',
+      reloadable: true,
+    }),
     openid_domains: domainList.default([]).register(KEY_FACTS, {
       description:
         'The domains of users whose names are addresses. Atelier removes them, so that alice@example.com has the account alice, and refuses addresses of other domains. It also applies to the method saml.',

@@ -114,6 +114,19 @@ t.test('with domains, a plain name needs a verified address there, or trust', (t
   t.end()
 })
 
+t.test('a claim that the administrator trusts gives the mail address, and admits no user', (t) => {
+  const claims = { preferred_username: 'al', email: 'al@example.com', work: 'a.l@example.com' }
+  const addressBy = (mailClaim?: string, more: Claims = {}) =>
+    parseIdentity({ ...claims, ...more }, { ...RULES, mailClaim }).email
+  t.equal(addressBy(), undefined)
+  t.equal(addressBy('email'), 'al@example.com')
+  t.equal(addressBy('work', { email_verified: true }), 'a.l@example.com')
+  t.equal(addressBy('preferred_username'), undefined)
+  for (const rules of [{ user: 'email' }, { domains: ['example.com'] }])
+    t.throws(() => parseIdentity(claims, { ...RULES, mailClaim: 'email', ...rules }), /verified/)
+  t.end()
+})
+
 t.test('with Entra ID, an email address counts if the tenant owns its domain', (t) => {
   const iss = 'https://login.microsoftonline.com/00000000-0000-0000-0000-000000000000/v2.0'
   const of = (claims: Claims) =>
