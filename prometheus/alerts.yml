@@ -232,3 +232,12 @@ groups:
           description: >-
             An attacker may be guessing passwords, or a program uses an old token. The logs of the nodes contain the addresses:
             journalctl -u atelier | grep -E 'sign-in failed|invalid API token'.
+
+      - alert: AtelierMailDelayed
+        expr: max by (job) (atelier_mail_delay_seconds) > 3600
+        labels: { severity: warning }
+        annotations:
+          summary: 'A mail has been waiting for {{ $value | humanizeDuration }} ({{ $labels.job }})'
+          description: >-
+            The mail server may be down, or may refuse the nodes or the sender. Mails expire after five days. This shows the reason:
+            atelier doctor --only mail-queue.

@@ -20,12 +20,12 @@ const WAITS = [
 ]
 
 /**
- * Returns the delay in ms before the next attempt; null after ten attempts, which take about a day.
+ * Returns the delay in ms before the next attempt; null after the last of the `waits`, by default after about a day.
  * `random`, from 0 to 1, adds up to a tenth, so that simultaneous failures are not retried at the
  * same time.
  */
-export function retryWait(attempts: number, random: number): number | null {
-  const wait = WAITS[attempts - 1]
+export function retryWait(attempts: number, random: number, waits = WAITS): number | null {
+  const wait = waits[attempts - 1]
   return wait === undefined ? null : Math.round(wait * (1 + random / 10))
 }
 
@@ -41,6 +41,8 @@ interface QueueDeps<T extends Delivery> {
   readonly leaseMs: number
   /** The number of parallel attempts, so that a receiver that does not respond does not block others. */
   readonly atOnce: number
+  /** The delays in ms between the attempts, in place of the default ones. */
+  readonly waits?: number[]
   /** While this returns false, the deliveries wait or go to other nodes. */
   readonly isOn?: () => boolean
   readonly store: QueueStore<T>
@@ -104,7 +106,7 @@ export class DeliveryQueue<T extends Delivery = Delivery> implements Task {
       this.attempts.add('delivered')
       return store.finish(delivery, 'delivered', { at, ...sent })
     }
-    const wait = isFinal ? null : retryWait(attempts, Math.random())
+    const wait = isFinal ? null : retryWait(attempts, Math.random(), this.#deps.waits)
     this.attempts.add(wait === null ? 'failed' : 'postponed')
     log.info({ job, attempts, ...sent, again_ms: wait }, `a ${noun} was not delivered`)
     if (wait !== null) return store.retry(delivery, wait, { at, ...sent })

@@ -158,6 +158,7 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
     clientOf,
   })
   const webhooks = wireWebhooks(opened, { workbenchJobs, users })
+  const mail = wireMail(opened, { work, homes, maintenance, users, audit, hint })
   const teamSubject = wireTeams(opened, { launcher, audit, hint })
   const noticeSubject = wireNotices(opened)
   const { notices } = noticeSubject
@@ -195,6 +196,7 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
     work,
     ticks: scheduleSubject.ticks,
     webhookAttempts: webhooks.attempts,
+    mailDelaySeconds: mail.delaySeconds,
     wrongSecrets: signIn.wrongSecrets,
     launcher,
     links,
@@ -215,7 +217,7 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
     teamSubject,
     scheduleSubject,
     webhooks,
-    wireMail(opened, { work, homes, maintenance, users, audit, hint }),
+    mail,
     wireIdleSessions(opened, { work, sessionSubject, placement }),
     wireSessionRuns(opened, {
       work,

@@ -64,6 +64,15 @@ async function site(t: Test, settings: object = {}, options?: SMTPServerOptions)
   return { ...smtp, outbox, after, send, arrived }
 }
 
+/** Returns the options of a server that gives these responses to recipients. */
+const refusing = (responses: ReadonlyMap<string, string>): SMTPServerOptions => ({
+  onRcptTo({ address }, _session, done) {
+    const [status, ...words] = responses.get(address)?.split(' ') ?? []
+    const error = Object.assign(new Error(words.join(' ')), { responseCode: Number(status) })
+    done(status === undefined ? null : error)
+  },
+})
+
 const states = async (user = 'ann') => (await store.ofUser(user)).map(({ state }) => state)
 
 t.test('a mail is sent once, and its text stays text', async (t) => {
@@ -82,18 +91,23 @@ t.test('a mail is sent once, and its text stays text', async (t) => {
 })
 
 t.test(
-  'a postponed reader gets the document later, and the owner hears of a refused one',
+  'a refused mail waits without holding up others, and the owner hears of an unknown reader',
   async (t) => {
-    const { send, after, faults, arrived, mails } = await site(t)
-    faults.recipients.set('late@example.org', 451).set('gone@example.org', 550)
+    const responses = new Map([
+      ['late@example.org', '554 5.7.1 Relay access denied'],
+      ['gone@example.org', '550 5.1.1 User unknown'],
+    ])
+    const { send, after, arrived, mails } = await site(t, {}, refusing(responses))
     for (const name of ['late', 'now', 'gone']) await send(to(`${name}@example.org`))
-    faults.recipients.clear()
+    t.match(await store.delayed(), { count: 1, problem: /Relay access denied/ })
+    responses.clear()
     await after('1 hour')
     t.strictSame(arrived(), [
       'now@example.org Hello',
       'ann@example.com Not sent: Hello',
       'late@example.org Hello',
     ])
+    t.equal(await store.delayed(), undefined)
     t.ok(DOCUMENT.equals(Buffer.from(mails[0]?.attachments[0]?.content as ArrayBuffer)))
   },
 )
@@ -107,6 +121,20 @@ t.test("no mail is lost in an hour's outage", async (t) => {
   faults.connections = undefined
   await after('70 minutes')
   t.strictSame(arrived(), ['ann@example.com Hello'])
+})
+
+t.test('a mail expires after five days', async (t) => {
+  const { send, after, faults } = await site(t, { tls: 'off' })
+  faults.connections = 554
+  await send()
+  let hours = 0
+  while ((await states())[0] === 'waiting') {
+    const wait = (await store.untilDue()) ?? 0
+    t.ok(wait < 3.5 * 3_600_000)
+    hours += wait / 3_600_000
+    await after(`${wait + 1} ms`)
+  }
+  t.ok(hours > 5 * 24 && hours < 6 * 24, `${hours} hours`)
 })
 
 const WITHOUT_TLS = { disabledCommands: ['STARTTLS'], allowInsecureAuth: true }

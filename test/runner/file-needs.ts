@@ -61,6 +61,8 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/kubernetes/ssh': ['ssh'],
   'long/limits/': ['systemd', 'network'],
   'long/limits/guest': ['guest', 'ssh'],
+  'long/mail/entra': ['accounts', 'ss'],
+  'long/mail/postfix': ['accounts', 'mounts', 'ss'],
   'long/maintenance/': ['systemd', 'network', 'ssh'],
   'long/nfs/homes': ['nfs'],
   'long/nfs/ide-files': ['accounts', 'r'],

@@ -154,7 +154,13 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/system/linux/oom-score.ts',
     'systemd/',
   ],
-  mail: ['src/api/mail/', 'src/deliveries/', 'src/jobs/mail/', 'src/nodes/work-at-risk.ts'],
+  mail: [
+    'src/api/mail/',
+    'src/deliveries/',
+    'src/jobs/mail/',
+    'src/monitoring/doctor/users/mail',
+    'src/nodes/work-at-risk.ts',
+  ],
   maintenance: [
     'src/nodes/maintenance/',
     'src/sessions/maintenance-stops.ts',

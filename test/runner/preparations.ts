@@ -62,6 +62,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
     '',
     'trixie',
   ],
+  [/^mail\/postfix\./, 'test/long/mail/install-postfix.sh'],
   [
     /^(maintenance\/reboots\.|recovery\/)/,
     'test/fixtures/hosts/debian-root.sh',

@@ -32,9 +32,15 @@ export const mailTable = z
     ca_file: optionalPath({
       description:
         "The certificates of the authorities that may sign the SMTP server's certificate, in PEM.",
-      otherwise: 'the public authorities',
+      otherwise: 'the public authorities and those of the system',
       example: '/etc/atelier/mail-ca.pem',
       reloadable: true,
+    }),
+    helo_name: optionalText(MAIL_DOMAIN, {
+      description: 'The name with which Atelier greets the SMTP server (EHLO).',
+      otherwise: 'the name of the host if it has a domain, else the domain of mail.from',
+      example: 'workbench.example.com',
+      right: 'a domain name, such as "workbench.example.com"',
     }),
     user: optionalText(/./, {
       description: 'The name with which Atelier signs in at the SMTP server.',
@@ -57,7 +63,7 @@ export const mailTable = z
     }),
     domain: optionalText(MAIL_DOMAIN, {
       description:
-        'If the identity provider sends no address for a user, mail goes to the name of the user at this domain.',
+        'If the identity provider sends no trusted address for a user, mail goes to the name of the user at this domain.',
       otherwise: 'such users get no mail',
       example: 'example.com',
       right: 'a domain without @, such as "example.com"',

@@ -13,8 +13,18 @@ const LEASE_MS = 180_000
 /** Mail servers allow a client few connections, and each document is in memory. */
 const AT_ONCE = 2
 const MIB = 1024 * 1024
-/** The status with which a mail server refuses the size of a mail. */
-const TOO_LARGE = 552
+const MINUTE = 60_000
+const HOUR = 60 * MINUTE
+/** Mail waits for five days, as RFC 5321 advises, so that a mistake of the site can outlast a long weekend. */
+const WAITS = [
+  5000,
+  30_000,
+  2 * MINUTE,
+  10 * MINUTE,
+  30 * MINUTE,
+  HOUR,
+  ...Array.from({ length: 40 }, () => 3 * HOUR),
+]
 
 const WITHHELD = {
   missing: 'The job has left no document, or it was moved or deleted.',
@@ -44,6 +54,7 @@ export function mailQueue(deps: MailDeps): DeliveryQueue<MailDelivery> {
     noun: 'mail',
     leaseMs: LEASE_MS,
     atOnce: AT_ONCE,
+    waits: WAITS,
     isOn: () => live.config.mail.host !== undefined,
     store,
     attempt: (mail, signal) => unlessAborted(attempt(deps, mail), signal),
@@ -70,9 +81,7 @@ async function attempt(deps: MailDeps, mail: MailDelivery): Promise<Attempt> {
   const message = { id, date, subject, text }
   if (reader !== null && job !== null)
     return sendDocument(deps, { user, job, reader }, { ...message, to: reader, replyTo: own })
-  return own === undefined
-    ? refusal(NO_ADDRESS)
-    : sendMail(deps.live.config, { ...message, to: own })
+  return own === undefined ? refusal(NO_ADDRESS) : send(deps.live.config, { ...message, to: own })
 }
 
 async function sendDocument(
@@ -91,15 +100,20 @@ async function sendDocument(
     return { status: null, problem: `The document cannot be read. ${attachment.message}` }
   if (attachment !== 'too large') {
     if (typeof attachment === 'string') return refusal(WITHHELD[attachment])
-    const sent = await sendMail(config, { ...message, attachment })
-    if (sent.status !== TOO_LARGE) return sent
+    const { isTooLarge, ...sent } = await sendMail(config, { ...message, attachment })
+    if (!isTooLarge) return sent
   }
   const why = `The document is larger than ${attachment === 'too large' ? `${limit} MiB` : 'the mail server allows'}, so it is not attached.`
-  const sent = await sendMail(config, {
+  const sent = await send(config, {
     ...message,
     text: `${message.text}\n\n${why} Ask ${source.user} for it.`,
   })
   return sent.problem === null ? refusal(why) : sent
+}
+
+async function send(...args: Parameters<typeof sendMail>): Promise<Attempt> {
+  const { isTooLarge: _, ...sent } = await sendMail(...args)
+  return sent
 }
 
 function refusal(problem: string): Attempt {

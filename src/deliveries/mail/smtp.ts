@@ -1,11 +1,9 @@
-import { readFile } from 'node:fs/promises'
+import { Readable } from 'node:stream'
 import type { Config } from '../../config.ts'
 import { errorMessage } from '../../errors.ts'
 import type { Attempt } from '../delivery.ts'
-
-const CONNECT_MS = 10_000
-/** A server may scan a large mail before it answers. */
-const SILENCE_MS = 60_000
+import { connectionOptions } from './connection-options.ts'
+import { adviceFor, finalCause, type Refusal } from './refusals.ts'
 
 export interface Attachment {
   readonly filename: string
@@ -27,12 +25,15 @@ export interface Message {
 export async function sendMail(
   config: Pick<Config, 'mail' | 'site'>,
   { id, attachment, ...message }: Message,
-): Promise<Attempt> {
+): Promise<Attempt & { readonly isTooLarge: boolean }> {
   const { from = '' } = config.mail
   try {
-    await (
-      await transportOf(config)
-    ).sendMail({
+    const { createTransport } = await import('nodemailer')
+    await createTransport({
+      ...(await connectionOptions(config)),
+      disableFileAccess: true,
+      disableUrlAccess: true,
+    }).sendMail({
       ...message,
       from: { name: config.site.name ?? 'Atelier', address: from },
       messageId: `<${id}@${from.split('@')[1]}>`,
@@ -40,47 +41,59 @@ export async function sendMail(
       headers: { 'Auto-Submitted': 'auto-generated' },
       attachments: attachment ? [{ ...attachment, contentTransferEncoding: 'base64' }] : [],
     })
-    return { status: 250, problem: null }
+    return { status: 250, problem: null, isTooLarge: false }
   } catch (error) {
-    const { responseCode: status = null, command } = error as {
-      responseCode?: number
-      command?: string
+    const cause = finalCause(error as Refusal)
+    return {
+      status: (error as { responseCode?: number }).responseCode ?? null,
+      problem: describeFailure(error),
+      isFinal: cause !== undefined,
+      isTooLarge: cause === 'too large',
     }
-    // A refused password or sender is a mistake of the site, so the mail waits for its correction.
-    const isFinal = Number(status) >= 500 && (command === 'RCPT TO' || command === 'DATA')
-    return { status, problem: problemOf(error), isFinal }
   }
 }
 
-/** Connects and signs in without sending a mail. Returns the problem, if any. */
-export async function tryConnection(config: Pick<Config, 'mail'>): Promise<string | undefined> {
-  return transportOf(config)
-    .then((transport) => transport.verify())
-    .then(() => undefined, problemOf)
+/**
+ * Begins a mail to this address, and disconnects when the server asks for the content, so that the server discards it. Returns
+ * the problem, if any. An unknown recipient is none, because the caller only needs an address of the right domain.
+ */
+export async function tryEnvelope(
+  config: Pick<Config, 'mail'>,
+  to: string,
+): Promise<string | undefined> {
+  try {
+    await offerEnvelope(config, to)
+    return undefined
+  } catch (error) {
+    return finalCause(error as Refusal) === 'unknown recipient' ? undefined : describeFailure(error)
+  }
 }
 
-async function transportOf(config: Pick<Config, 'mail'>) {
-  const { host, port, tls, ca_file, user, password } = config.mail
-  // Otherwise nodemailer would connect to localhost.
-  if (host === undefined) throw new Error('mail.host is not set')
-  const { createTransport } = await import('nodemailer')
-  return createTransport({
-    host,
-    port,
-    secure: tls === 'implicit',
-    requireTLS: tls === 'starttls',
-    ignoreTLS: tls === 'off',
-    ...(ca_file !== undefined && { tls: { ca: await readFile(ca_file) } }),
-    ...(user !== undefined && { auth: { user, pass: password ?? '' } }),
-    connectionTimeout: CONNECT_MS,
-    socketTimeout: SILENCE_MS,
-    disableFileAccess: true,
-    disableUrlAccess: true,
-  })
+async function offerEnvelope(config: Pick<Config, 'mail'>, to: string): Promise<void> {
+  const { auth, ...options } = await connectionOptions(config)
+  const { default: SMTPConnection } = await import('nodemailer/lib/smtp-connection')
+  const connection = new SMTPConnection(options)
+  await new Promise<void>((resolve, reject) => {
+    const andThen = (next: () => void) => (error?: Error | null) => (error ? reject(error) : next())
+    // nodemailer reads the content only after the server has accepted DATA. This content never ends, so no mail results.
+    const content = new Readable({ read: () => resolve() })
+    const send = () => connection.send({ from: config.mail.from ?? '', to }, content, reject)
+    connection.on('error', reject)
+    connection.on('end', () => setImmediate(reject, new Error('Connection closed')))
+    connection.connect(
+      andThen(() =>
+        auth !== undefined && connection.allowsAuth
+          ? connection.login(auth, andThen(send))
+          : send(),
+      ),
+    )
+  }).finally(() => connection.close())
 }
 
-function problemOf(error: unknown): string {
-  return `Sending through the mail server failed: ${errorMessage(error)
+function describeFailure(error: unknown): string {
+  const message = errorMessage(error)
     .replaceAll(/\p{Cc}+/gu, ' ')
-    .slice(0, 300)}`
+    .slice(0, 300)
+  const advice = adviceFor(error as Refusal)
+  return `Sending through the mail server failed: ${message}${advice === undefined ? '' : ` (${advice})`}`
 }

@@ -48,6 +48,8 @@ import { homeMarker } from './users/home-marker.ts'
 import { identityProvider } from './users/identity-provider.ts'
 import { jobOutput } from './users/job-output.ts'
 import { mail } from './users/mail.ts'
+import { mailAddresses } from './users/mail-addresses.ts'
+import { mailQueue } from './users/mail-queue.ts'
 import { teamFolders } from './users/team-folders.ts'
 import { accountProgram } from './users/account-program.ts'
 import { assignedAccounts } from './users/assigned-accounts.ts'
@@ -99,6 +101,8 @@ export const SUITE: readonly Check[] = [
   jobOutput,
   teamFolders,
   mail,
+  mailQueue,
+  mailAddresses,
   nodeAnswers,
   launcher,
   limits,

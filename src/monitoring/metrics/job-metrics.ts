@@ -3,12 +3,13 @@ import { by, count, type Metric } from './metric.ts'
 
 type Counts = Readonly<Record<string, number>>
 
-/** The data for metrics of this node's Workbench jobs, schedules and webhooks. */
+/** The data for metrics of this node's Workbench jobs, schedules and webhooks, and of mail. */
 interface JobSource {
   readonly unfinished: readonly Pick<WorkbenchJob, 'state' | 'submittedAt'>[]
   readonly ended: Counts
   readonly ticks: Counts
   readonly webhookAttempts: Counts
+  readonly mailDelaySeconds: number
 }
 
 export const JOB_METRICS: readonly Metric<JobSource>[] = [
@@ -45,5 +46,11 @@ export const JOB_METRICS: readonly Metric<JobSource>[] = [
     help: 'Attempts to notify a webhook: successful (delivered), to be retried (postponed), or given up (failed).',
     labels: ['outcome'],
     read: ({ webhookAttempts }) => by('outcome', webhookAttempts),
+  },
+  {
+    name: 'atelier_mail_delay_seconds',
+    type: 'gauge',
+    help: 'The age of the oldest mail of the cluster that waits for a retry, or 0.',
+    read: ({ mailDelaySeconds }) => mailDelaySeconds,
   },
 ]

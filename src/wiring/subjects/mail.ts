@@ -34,14 +34,17 @@ interface MailDeps {
 export function wireMail(
   { live, database, log }: OpenedNode,
   { work, homes, maintenance, users, audit, hint }: MailDeps,
-): Subject {
+): Subject & { readonly delaySeconds: () => number } {
   const store = new PostgresMailStore({ database })
   const outbox = new Outbox({ store, live, deliver: () => hint('deliver-mail') })
+  let delaySeconds = 0
   const queueMail: Task = {
     name: 'queue-mail',
     period: QUEUE_EVERY_MS,
     async run() {
-      if (live.config.mail.host === undefined) return
+      const isOn = live.config.mail.host !== undefined
+      delaySeconds = isOn ? ((await store.delayed())?.seconds ?? 0) : 0
+      if (!isOn) return
       const rows = [...work.sessionCache.all(), ...work.runningJobs.all()]
       const services = Object.entries(live.config.credentials).filter(
         ([, table]) => sourceOf(table) === 'oauth',
@@ -68,6 +71,7 @@ export function wireMail(
     log,
   })
   return {
+    delaySeconds: () => delaySeconds,
     routes: (api) => mailRoutes(api, { store, live }),
     tasks: [
       queueMail,

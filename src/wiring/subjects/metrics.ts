@@ -43,6 +43,7 @@ interface MetricsDeps {
   readonly work: WorkSubject
   readonly ticks: RunSchedules['ticks']
   readonly webhookAttempts: DeliveryQueue['attempts']
+  readonly mailDelaySeconds: () => number
   readonly wrongSecrets: SignInSubject['wrongSecrets']
   readonly launcher: Pick<LauncherClusters, 'status' | 'metrics'>
   readonly links: Pick<PeerLinks, 'unreachable'>
@@ -156,6 +157,7 @@ function scrapeOf(opened: OpenedNode, deps: MetricsDeps): Scrape {
       ended: jobs.ended.counts,
       ticks: deps.ticks.counts,
       webhookAttempts: deps.webhookAttempts.counts,
+      mailDelaySeconds: deps.mailDelaySeconds(),
     }))
     .add(UPKEEP_METRICS, () => ({
       tasks: deps.taskRecords(),

@@ -135,6 +135,16 @@ const CASES: readonly Case[] = [
     fires: 25,
     about: '{job="atelier"}',
   },
+  {
+    alert: 'AtelierMailDelayed',
+    series: {
+      'atelier_mail_delay_seconds{job="atelier",node="a"}': '0+60x70',
+      'atelier_mail_delay_seconds{job="atelier",node="b"}': '0+60x70',
+    },
+    quiet: 55,
+    fires: 65,
+    about: '{job="atelier"}',
+  },
 ]
 
 t.test('each alert fires for its problem, and not too early', needs('prometheus'), async (t) => {

@@ -61,6 +61,28 @@ export class PostgresMailStore extends PostgresQueueStore<MailDelivery> implemen
     )
   }
 
+  /** Describes the mails that wait for a retry; undefined if there are none. `problem` is that of the last attempt at any of them. */
+  async delayed() {
+    const [row] = await this.database.query<{ count: number; seconds: number; problem: string }>(
+      `select count(*) over ()::int as count,
+         extract(epoch from now() - min(created_at) over ())::float8 as seconds,
+         tries -> -1 ->> 'problem' as problem
+       from ${this.table} where state = 'waiting' and tries <> '[]'
+       order by tries -> -1 ->> 'at' desc limit 1`,
+    )
+    return row
+  }
+
+  /** Returns the users of the last `seconds` for whom the identity provider sent no trusted address, sorted by name. */
+  async usersWithoutAddress(seconds: number): Promise<readonly string[]> {
+    const rows = await this.database.query<{ name: string }>(
+      `select user_name as name from atelier.openid_users
+       where email is null and written_at > now() - $1 * interval '1 second' order by user_name`,
+      [seconds],
+    )
+    return rows.map(({ name }) => name)
+  }
+
   /** Returns the connections to these services that have lapsed in the last day. */
   async lapses(services: readonly string[]): Promise<readonly Lapse[]> {
     return this.database.query<Lapse>(
