@@ -147,12 +147,13 @@ t.test('rubbish is no Kerberos ticket', async (t) => {
 })
 
 t.test('the doctor refuses two roles of MinIO with one audience', async (t) => {
-  const tables = (role: string) => ({
+  const tables = (role: string, url?: string) => ({
     credentials: {
-      a: { kind: 'aws' as const, role, groups: ['a'] },
-      b: { kind: 'aws' as const, role, groups: ['b'] },
+      a: { kind: 'aws' as const, role, url, groups: ['a'] },
+      b: { kind: 'aws' as const, role, url, groups: ['b'] },
     },
   })
   t.match(JSON.stringify(sharedAudience(tables('arn:minio:iam:::role/a'))), /failed.*own audience/)
   t.equal(sharedAudience(tables('arn:aws:iam::1:role/a')), undefined)
+  t.equal(sharedAudience(tables('arn:aws:iam::role/a', 'https://s3.example.com')), undefined)
 })

@@ -1,4 +1,4 @@
-// Follows the manual's page on MinIO. This process has only a loopback interface, so no client can reach a cloud.
+// Follows the manual's page on SeaweedFS. This process has only a loopback interface, so no client can reach a cloud.
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -11,10 +11,10 @@ import t from 'tap'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { TEST_CACHE } from '../../fixtures/cache.ts'
 import { startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
-import { BIN, freePort, runJob, serve, writeScript } from '../../fixtures/credentials/services.ts'
+import { SEAWEEDFS_BIN, startSeaweedfs } from '../../fixtures/credentials/seaweedfs.ts'
+import { BIN, freePort, runJob, writeScript } from '../../fixtures/credentials/services.ts'
 import { makeAccount } from '../../fixtures/identity/accounts.ts'
 import { tcpRelay } from '../../fixtures/network/tcp-relay.ts'
-import { until } from '../../fixtures/until.ts'
 import { blocksOf } from './manual-blocks.ts'
 
 if (Object.keys(networkInterfaces()).join() !== 'lo')
@@ -24,7 +24,8 @@ const CLIENTS = join(TEST_CACHE, 'data-clients')
 const analysts = `analysts-${process.pid}`
 const ada = await makeAccount(t, { groups: [analysts] })
 const front = await tcpRelay(t, { to: { port: 1 } })
-const store = `127.0.0.1:${await freePort()}`
+const storePort = await freePort()
+const store = `127.0.0.1:${storePort}`
 const OURS = {
   'https://workbench.example.com': `http://127.0.0.1:${front.port}`,
   'https://s3.example.com': `http://${store}`,
@@ -32,7 +33,10 @@ const OURS = {
   'USE_SSL true': 'USE_SSL false',
   analysts,
 }
-const [step, example] = [blocksOf('administrators/minio.md', OURS), blocksOf('users/data.md', OURS)]
+const [step, example] = [
+  blocksOf('administrators/seaweedfs.md', OURS),
+  blocksOf('users/data.md', OURS),
+]
 
 /** A stand-in for a workspace of Databricks. Its token is the address of the user whose token it got. */
 const workspace = createServer((request, response) => {
@@ -54,6 +58,7 @@ const lake = settings['credentials']?.['lake']
 const credentials = {
   lake,
   other: { ...lake, audience: 'other', automatic: false },
+  second: { ...lake, automatic: false },
   bricks: {
     kind: 'databricks',
     url,
@@ -72,18 +77,13 @@ front.leadTo({ port: Number(new URL(node.address).port) })
 const user = await cluster.signIn({ ...node, address: `http://127.0.0.1:${front.port}` })
 
 const folder = await dataDirectory(t)
-const env = {
-  HOME: folder,
-  PATH: `${TEST_CACHE}/minio-client/bin:/usr/bin:/bin`,
-  MINIO_UPDATE: 'off',
-  MINIO_BROWSER: 'off',
-  MC_HOST_store: `http://minioadmin:minioadmin@${store}`,
-}
+const env = { HOME: folder, PATH: `${SEAWEEDFS_BIN}:/usr/bin:/bin` }
 const administer = (script: string) => execa('sh', ['-ec', script], { env, cwd: folder })
-serve(t, join(BIN, 'minio'), ['server', '--quiet', '--address', store, join(folder, 's3')], { env })
-await until(() => administer('mc ls store').catch(() => undefined))
-await administer(step('mc idp'))
-await until(() => administer('mc idp openid list store | grep arn:minio').catch(() => undefined))
+await administer(step('iam.json'))
+const { master } = await startSeaweedfs(t, folder, storePort)
+const createBucket = step('s3.bucket.create').replace('localhost:9333', master)
+await administer(createBucket)
+await administer(createBucket.replace('lab', 'closed'))
 
 const environment = { AWS_EC2_METADATA_DISABLED: 'true' }
 const shell = (text: string) =>
@@ -94,10 +94,6 @@ const shell = (text: string) =>
 const python = (code: string, before = '') =>
   shell(`${before} ${CLIENTS}/bin/python - <<'END'\n${code}\nEND`)
 const MORE = `PYTHONPATH=${CLIENTS}/more`
-
-await t.test('the page derives the name of the role', async (t) => {
-  t.has(lake, { role: `arn:minio:iam:::role/${(await administer(step('openssl'))).stdout}` })
-})
 
 await t.test('unchanged clients read and write', async (t) => {
   t.equal(await python(example('pandas')), '42\n', 'pandas')
@@ -118,15 +114,26 @@ print(duckdb.sql("""${example('CREATE SECRET')}""").fetchone()[0])`
     'R',
   )
   t.equal(
-    await shell('rclone -q cat --s3-provider Minio --s3-env-auth :s3:lab/t.csv'),
+    await shell('rclone -q cat --s3-provider SeaweedFS --s3-env-auth :s3:lab/t.csv'),
     'a\n42\n',
     'rclone',
   )
   t.equal(await shell(`${BIN}/aws s3 cp s3://lab/t.csv -`), 'a\n42\n', 'aws')
 })
 
-await t.test('a token with another audience does not open the role', async (t) => {
-  t.match(await shell(`AWS_PROFILE=other ${BIN}/aws s3 ls lab`), 'has refused the token of other')
+await t.test('a large file travels in parts, and can be listed and deleted', async (t) => {
+  const aws = `${BIN}/aws s3`
+  const script = `set -e; head -c 20M /dev/urandom >large; ${aws} cp --only-show-errors large s3://lab/large
+    ${aws} cp s3://lab/large - | cmp - large; ${aws} ls lab/large; ${aws} rm --only-show-errors s3://lab/large; echo done`
+  t.match(await shell(script), /^[\d :-]+ 20971520 large\ndone\n$/)
+})
+
+await t.test('only this credential opens the role, and only for its bucket', async (t) => {
+  for (const name of ['other', 'second'])
+    t.match(await shell(`AWS_PROFILE=${name} ${BIN}/aws s3 ls lab`), `refused the token of ${name}`)
+  t.match(await shell(`${BIN}/aws s3 ls closed`), 'AccessDenied')
+  for (const method of ['GET', 'PUT'])
+    t.equal((await fetch(`http://${store}/lab/t.csv`, { method })).status, 403, method)
 })
 
 await t.test("a program's own choice wins", async (t) => {

@@ -28,7 +28,7 @@ import { until } from '../../fixtures/until.ts'
 import { startSlurm } from '../../launcher/plugins/slurm/fixtures/slurm-cluster.ts'
 import { slurmTarget } from '../slurm/slurm-target.ts'
 
-t.test('unchanged clients of AWS read a real MinIO as their user', async (t) => {
+t.test('unchanged clients of AWS read a real SeaweedFS as their user', async (t) => {
   const place = await dataDirectory(t)
   const scripts = await JobScripts.in(place)
   const analysts = `analysts-${process.pid}`

@@ -60,8 +60,11 @@ export function sharedAudience({
   const all = Object.entries(tables).filter(([, table]) => sourceOf(table) === 'issuer')
   for (const [name, table] of all) {
     const { kind, groups, url, role } = table
-    // Unlike AWS, MinIO has no trust policy that could test another claim.
-    const isOwnStore = kind === 'aws' && (url !== undefined || role?.startsWith('arn:minio:'))
+    // Roles of AWS and SeaweedFS have a trust policy that can test another claim. Those of MinIO have none.
+    const isOwnStore =
+      kind === 'aws' &&
+      (url !== undefined || role?.startsWith('arn:minio:')) &&
+      !role?.startsWith('arn:aws:iam:')
     if (kind !== 'token' && kind !== 'databricks' && !isOwnStore) continue
     const [other] =
       all.find(
