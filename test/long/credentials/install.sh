@@ -4,7 +4,7 @@
 set -euo pipefail
 here=$(dirname "$0")
 TEST_CACHE=$(sh "$here/../../fixtures/cache.sh")
-bash "$here/../../fixtures/conda.sh" "$TEST_CACHE/credentials" minio-server=2025.01.20 gitea=1.25 postgresql=17 \
+bash "$here/../../fixtures/conda.sh" "$TEST_CACHE/credentials" gitea=1.25 postgresql=17 \
   python=3.12 awscli=1 boto3
 bash "$here/../../fixtures/conda.sh" "$TEST_CACHE/seaweedfs" seaweedfs=4.18
 
