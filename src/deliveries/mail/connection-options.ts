@@ -13,14 +13,14 @@ const SILENCE_MS = 60_000
 let systemContext: SecureContext | undefined
 
 /** Returns nodemailer's options for a connection to the SMTP server. */
-export async function connectionOptions({ mail }: Pick<Config, 'mail'>) {
-  const { host, port, tls, ca_file, user, password } = mail
+export async function connectionOptions(config: Pick<Config, 'mail'>) {
+  const { host, port, tls, ca_file, user, password, helo_name, from } = config.mail
   // Otherwise nodemailer would connect to localhost.
   if (host === undefined) throw new Error('mail.host is not set')
   return {
     host,
     port,
-    name: heloName(mail, hostname()),
+    name: heloName({ helo_name, from }, hostname()),
     secure: tls === 'implicit',
     requireTLS: tls === 'starttls',
     ignoreTLS: tls === 'off',
