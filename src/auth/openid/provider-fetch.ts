@@ -1,22 +1,15 @@
-import { createSecureContext } from 'node:tls'
+import { env } from 'node:process'
 import type { CustomFetch } from 'openid-client'
-import { EnvHttpProxyAgent, fetch } from 'undici'
-import { trustedCertificates } from '../../system/trusted-certificates.ts'
+import type { Dispatcher } from 'undici'
+import { fetchThrough, outgoingAgent } from '../../system/outgoing-agent.ts'
+import { findProxy } from '../../system/proxy-variables.ts'
 
-let agent: EnvHttpProxyAgent | undefined
+let agent: Dispatcher | undefined
 
-/**
- * Does the same as the global `fetch`, but trusts the authorities of this system, as browsers do, and uses the proxies of
- * the environment (HTTPS_PROXY, NO_PROXY).
- */
+/** Does the same as the global `fetch`, but with the authorities of this system and the proxy of the environment. */
 export const fetchFromProvider: CustomFetch = async (url, init) => {
-  agent ??= newAgent()
-  // Node's own types come from another version of undici.
-  return (await fetch(url, { ...(init as object), dispatcher: agent })) as unknown as Response
-}
-
-function newAgent(): EnvHttpProxyAgent {
-  // Created once, because reading all authorities takes a considerable part of a second.
-  const tls = { secureContext: createSecureContext({ ca: [...trustedCertificates()] }) }
-  return new EnvHttpProxyAgent({ connect: tls, requestTls: tls })
+  // Unlike curl, release 0.4.0 uses HTTP_PROXY for HTTPS too, and the sign-in of a site may depend on that.
+  const fallback = env['http_proxy'] || env['HTTP_PROXY'] || env['all_proxy']
+  agent ??= outgoingAgent((origin) => findProxy(origin, { ...env, all_proxy: fallback }))
+  return fetchThrough(agent, url, init)
 }

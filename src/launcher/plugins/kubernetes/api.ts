@@ -2,11 +2,12 @@ import { existsSync } from 'node:fs'
 import type { RequestOptions } from 'node:https'
 import { PassThrough } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
-import { Exec, KubeConfig } from '@kubernetes/client-node'
+import { type Cluster, Exec, KubeConfig } from '@kubernetes/client-node'
 import { Agent, type Dispatcher, ProxyAgent, request } from 'undici'
 import type { z } from 'zod'
 import { errorMessage } from '../../../errors.ts'
 import { tryJson } from '../../../system/fallbacks.ts'
+import { trustedCertificates, trustedContext } from '../../../system/trusted-certificates.ts'
 import { invalidConfig } from '../kit/plugin-server.ts'
 import { apiStatus } from './objects.ts'
 
@@ -242,7 +243,11 @@ export class KubernetesApi {
       )
       const proxy = this.#config.getCurrentCluster()?.proxyUrl
       const dispatcher = proxy
-        ? new ProxyAgent({ uri: proxy, requestTls: connect })
+        ? new ProxyAgent({
+            uri: proxy,
+            requestTls: connect,
+            proxyTls: { secureContext: trustedContext() },
+          })
         : new Agent({ connect: { ...connect, timeout: this.#timeoutMs } })
       this.#connection = { mark, dispatcher }
     }
@@ -264,6 +269,13 @@ function statusIn(said: string): { readonly message: string; readonly reason: st
 
 function noResponse(cause: unknown): NoResponse {
   return new NoResponse(errorMessage(cause), { cause })
+}
+
+/** Like kubectl, trusts the authorities of this system if the kubeconfig file names none. */
+function withSystemTrust(cluster: Cluster): Cluster {
+  const { server, caData, caFile, skipTLSVerify } = cluster
+  if (caData || caFile || skipTLSVerify || !server.startsWith('https:')) return cluster
+  return { ...cluster, caData: Buffer.from(trustedCertificates().join('\n')).toString('base64') }
 }
 
 /** The address of the API in the environment of each pod. */
@@ -290,6 +302,7 @@ export function readKubeConfig(
   if (!existsSync(file)) throw invalidConfig(`The kubeconfig file ${file} does not exist.`)
   try {
     config.loadFromFile(file)
+    config.clusters = config.clusters.map(withSystemTrust)
     return config
   } catch (error) {
     throw invalidConfig(`The kubeconfig file ${file} is invalid: ${errorMessage(error)}`)
