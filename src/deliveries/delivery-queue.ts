@@ -22,11 +22,16 @@ const WAITS = [
 /**
  * Returns the delay in ms before the next attempt; null after the last of the `waits`, by default after about a day.
  * `random`, from 0 to 1, adds up to a tenth, so that simultaneous failures are not retried at the
- * same time.
+ * same time. The receiver can ask for a longer delay with `minWait`.
  */
-export function retryWait(attempts: number, random: number, waits = WAITS): number | null {
+export function retryWait(
+  attempts: number,
+  random: number,
+  minWait = 0,
+  waits = WAITS,
+): number | null {
   const wait = waits[attempts - 1]
-  return wait === undefined ? null : Math.round(wait * (1 + random / 10))
+  return wait === undefined ? null : Math.round(Math.max(wait, minWait) * (1 + random / 10))
 }
 
 const MAX_PERIOD_MS = 5000
@@ -101,12 +106,12 @@ export class DeliveryQueue<T extends Delivery = Delivery> implements Task {
     const { store, attempt, beforeGivingUp, noun, log } = this.#deps
     const { job, attempts } = delivery
     const at = new Date().toISOString()
-    const { isFinal, ...sent } = await attempt(delivery, signal)
+    const { isFinal, retryAfterMs, ...sent } = await attempt(delivery, signal)
     if (sent.problem === null) {
       this.attempts.add('delivered')
       return store.finish(delivery, 'delivered', { at, ...sent })
     }
-    const wait = isFinal ? null : retryWait(attempts, Math.random(), this.#deps.waits)
+    const wait = isFinal ? null : retryWait(attempts, Math.random(), retryAfterMs, this.#deps.waits)
     this.attempts.add(wait === null ? 'failed' : 'postponed')
     log.info({ job, attempts, ...sent, again_ms: wait }, `a ${noun} was not delivered`)
     if (wait !== null) return store.retry(delivery, wait, { at, ...sent })

@@ -8,8 +8,11 @@ export interface DeliveryTry {
   readonly problem: string | null
 }
 
-/** What a sender reports. After a problem the queue retries, unless it `isFinal`. */
-export type Attempt = Omit<DeliveryTry, 'at'> & { readonly isFinal?: boolean }
+/** What a sender reports. After a problem the queue retries, unless it `isFinal`, and not before `retryAfterMs`. */
+export type Attempt = Omit<DeliveryTry, 'at'> & {
+  readonly isFinal?: boolean
+  readonly retryAfterMs?: number
+}
 
 export const OF_LOCKED_USER: Attempt = {
   status: null,

@@ -1,9 +1,14 @@
 import { lookup as systemLookup } from 'node:dns'
 import { isIP, type LookupFunction } from 'node:net'
+import { setTimeout as delay } from 'node:timers/promises'
 import { Agent, buildConnector } from 'undici'
-import { AtelierError } from '../../errors.ts'
+import { AtelierError, systemCode } from '../../errors.ts'
+import { trustedContext } from '../../system/trusted-certificates.ts'
 import { isPublicAddress } from './public-address.ts'
 import { NOT_PUBLIC } from './webhook-url.ts'
+
+/** The name service does not know a name, or does not serve its domain. */
+const UNKNOWN_NAME = ['ENOTFOUND', 'EAI_AGAIN', 'EAI_FAIL']
 
 /** Resolves a host name to its addresses, like `dns.lookup` with `all`. */
 export type Lookup = typeof systemLookup
@@ -21,7 +26,11 @@ export function guardedAgent({
   readonly timeout: number
   readonly lookup?: Lookup
 }): Agent {
-  const connect = buildConnector({ timeout, lookup: publicOnly(lookup) })
+  const connect = buildConnector({
+    timeout,
+    lookup: publicOnly(lookup),
+    secureContext: trustedContext(),
+  })
   return new Agent({
     pipelining: 0,
     connect: (options, callback) => {
@@ -34,6 +43,25 @@ export function guardedAgent({
       connect(options, callback)
     },
   })
+}
+
+/**
+ * Guards a request through a proxy, which resolves the name itself. Throws if this node finds a private address for the
+ * name. A name passes if the node cannot resolve it within `timeout` ms, because many networks with a proxy resolve no
+ * outside names.
+ */
+export async function refuseKnownPrivate(
+  { hostname }: URL,
+  { timeout, lookup = systemLookup }: { readonly timeout: number; readonly lookup?: Lookup },
+  signal: AbortSignal,
+): Promise<void> {
+  // With a final dot, the node would not find a name of /etc/hosts, but the proxy might.
+  const host = hostname.replace(/^\[|[\].]+$/g, '')
+  const error = await Promise.race([
+    new Promise<Error | null>((resolve) => publicOnly(lookup)(host, {}, resolve)),
+    delay(timeout, null, { signal, ref: false }),
+  ])
+  if (error !== null && !UNKNOWN_NAME.includes(systemCode(error) ?? '')) throw error
 }
 
 function publicOnly(lookup: Lookup): LookupFunction {

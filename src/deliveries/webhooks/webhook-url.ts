@@ -27,7 +27,7 @@ export function webhookProblem(text: string, hosts: readonly string[]): string |
   const isPlace = isIP(address) !== 0
   if (isPlace && !isPublicAddress(address)) return NOT_PUBLIC
   if (/(^|\.)localhost\.?$/.test(address)) return NOT_PUBLIC
-  return isPlace || address.includes('.') ? undefined : NO_DOMAIN
+  return isPlace || /\.[^.]/.test(address) ? undefined : NO_DOMAIN
 }
 
 /** Throws BAD_REQUEST if the webhook URL of a job is invalid. */

@@ -64,6 +64,9 @@ t.test('retries up to ten attempts within about a day, with increasing delays', 
     total += before = wait
   }
   t.equal(retryWait(10, 0), null)
+  t.equal(retryWait(1, 0, 90_000), 90_000, 'the receiver can ask for a longer wait')
+  t.equal(retryWait(3, 0, 1000), retryWait(3, 0), 'but not for a shorter one')
+  t.equal(retryWait(10, 0, 90_000), null, 'and not for more attempts')
   const hours = total / 3_600_000
   t.ok(hours > 20 && hours < 25, `${hours} hours`)
 })
