@@ -159,13 +159,25 @@ export class ApiClient {
   /** Chooses before each request, because a request that failed may have taken effect and must not be repeated. */
   async #chooseAddress(): Promise<void> {
     const [first, ...others] = this.#addresses
-    if (others.length === 0 || (await responds(first))) return
+    if (others.length === 0 || (await this.#responds(first))) return
     const answers = others.map(async (address) => {
-      if (await responds(address)) return address
+      if (await this.#responds(address)) return address
       throw new Error(`${address} does not respond`)
     })
     const found = await Promise.any(answers).catch(() => first)
     this.#addresses = [found, ...this.#addresses.filter((each) => each !== found)]
+  }
+
+  /** Returns whether a server responds at this address. A load balancer without nodes does not count. */
+  async #responds(address: string): Promise<boolean> {
+    try {
+      const sent = { method: 'GET', headers: {}, signal: AbortSignal.timeout(REACH_MS) }
+      const response = await this.#send(new URL('/health', address), sent)
+      await response.text()
+      return response.status < 500
+    } catch {
+      return false
+    }
   }
 
   async #fetch(
@@ -198,18 +210,6 @@ export class ApiClient {
         { cause: error },
       )
     }
-  }
-}
-
-/** Returns whether a server responds at this address. A load balancer without nodes does not count. */
-async function responds(address: string): Promise<boolean> {
-  try {
-    const signal = AbortSignal.timeout(REACH_MS)
-    const response = await fetch(new URL('/health', address), { redirect: 'manual', signal })
-    await response.text()
-    return response.status < 500
-  } catch {
-    return false
   }
 }
 

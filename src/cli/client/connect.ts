@@ -7,7 +7,7 @@ import { CommandFailure } from '../failure.ts'
 import { connectLocally, type LocalOptions } from './local-server.ts'
 import type { Access, Login } from './login.ts'
 import { chosenLogin } from './logins.ts'
-import { fetchWith, createTransport } from './transport.ts'
+import { fetchAlong } from './route-fetch.ts'
 
 /** The help text about the server that a command connects to. */
 export const CONNECT_HELP = `
@@ -20,6 +20,8 @@ Another server or account, set by "atelier login" or by environment variables:
 interface NamedAtelier {
   readonly address: string
   readonly token: string
+  /** True with the token of a session, whose server is in its own cluster. */
+  readonly isDirect: boolean
 }
 
 /**
@@ -29,24 +31,26 @@ interface NamedAtelier {
  */
 export async function connect(context: CliContext, options: LocalOptions): Promise<ApiClient> {
   const login = loginInUse(context, options)
-  if (login !== undefined) return clientWith(login)
+  if (login !== undefined) return clientWith(login, context.environment)
   const named = namedAtelier(context.environment)
   if (named !== undefined) {
     if (options.user !== undefined) {
       throw new CommandFailure('USAGE', 'ATELIER_TOKEN always acts for its owner: remove --user.')
     }
-    const { address, token } = named
-    const others = otherAddresses(context.environment, token)
-    return new ApiClient({ address, others, headers: { authorization: `Bearer ${token}` } })
+    return clientWith(named, context.environment, otherAddresses(context.environment, named.token))
   }
   return connectLocally(context, options)
 }
 
-/** Returns a client that uses the proxies of the environment. */
-export async function clientWith(access: Access): Promise<ApiClient> {
+/** Returns a client that uses the authorities of this system and the proxy of the environment. */
+export function clientWith(
+  access: Access,
+  environment: NodeJS.ProcessEnv,
+  others: readonly string[] = [],
+): ApiClient {
   const { address, token } = access
-  const fetch = fetchWith(await createTransport(access))
-  return new ApiClient({ address, headers: { authorization: `Bearer ${token}` }, fetch })
+  const fetch = fetchAlong(access, environment)
+  return new ApiClient({ address, others, headers: { authorization: `Bearer ${token}` }, fetch })
 }
 
 /** Returns the login of --server. Else returns the latest one, unless variables name another server, or options name the local one. */
@@ -98,7 +102,8 @@ export function namedAtelier(environment: NodeJS.ProcessEnv): NamedAtelier | und
       'ATELIER_TOKEN contains characters that are invalid in an API token; copy it again.',
     )
   }
-  return { address: new URL(address).origin, token }
+  const isDirect = readSessionBearer(`Bearer ${token}`) !== undefined
+  return { address: new URL(address).origin, token, isDirect }
 }
 
 /**

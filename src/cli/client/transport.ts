@@ -1,19 +1,19 @@
 // Requests through the user's proxy and with the site's authorities, neither of which Node's `fetch` can do.
 import { type Agent, type IncomingMessage, request } from 'node:http'
-import { Readable } from 'node:stream'
-import { getProxyForUrl } from 'proxy-from-env'
-import { systemCode } from '../../errors.ts'
+import { checkServerIdentity, createSecureContext, type SecureContext } from 'node:tls'
+import { errorMessage, systemCode } from '../../errors.ts'
 import { CommandFailure } from '../failure.ts'
 import type { Route } from './login.ts'
 import { ownCommand } from '../../system/own-command.ts'
+import { findProxy } from '../../system/proxy-variables.ts'
+import { trustedCertificates, trustedContext } from '../../system/trusted-certificates.ts'
 
-const LOOPBACK = /^(localhost|127\.[\d.]+|\[::1\])$/
 const UNKNOWN_AUTHORITY = /^(UNABLE_TO_(VERIFY_LEAF|GET_ISSUER)|.*SELF_SIGNED)/
 
 /** The options of requests and WebSockets for one server. */
 export interface Transport {
   readonly agent?: Agent
-  readonly ca?: string[]
+  readonly secureContext?: SecureContext
 }
 
 export interface Sent {
@@ -23,24 +23,43 @@ export interface Sent {
   readonly signal: AbortSignal
 }
 
-/** Returns the transport for a route. HTTPS_PROXY, HTTP_PROXY and NO_PROXY apply, but never to this computer. */
-export async function createTransport({
-  address,
-  authorities,
-  isDirect,
-}: Route): Promise<Transport> {
-  const proxy = isDirect || isLoopback(address) ? '' : getProxyForUrl(address)
-  const trust =
-    authorities === undefined
-      ? {}
-      : { ca: [...(await import('node:tls')).rootCertificates, authorities] }
-  if (proxy === '') return trust
-  const { HttpsProxyAgent } = await import('https-proxy-agent')
-  return { ...trust, agent: new HttpsProxyAgent(proxy, trust) }
+/** Returns the proxy of a route, if it has one. Throws a CommandFailure if its variable is invalid. */
+export function proxyOf(
+  { address, isDirect }: Route,
+  environment: NodeJS.ProcessEnv,
+): URL | undefined {
+  try {
+    return isDirect ? undefined : findProxy(address, environment)
+  } catch (error) {
+    throw new CommandFailure('ENVIRONMENT', errorMessage(error))
+  }
 }
 
-export function isLoopback(address: string): boolean {
-  return LOOPBACK.test(new URL(address).hostname)
+/** Returns the authorities of this system together with those of the route. */
+export function trustOf({ authorities }: Route): SecureContext {
+  if (authorities === undefined) return trustedContext()
+  return createSecureContext({ ca: [...trustedCertificates(), authorities] })
+}
+
+/** Returns the transport for a route. Throws like `proxyOf`. */
+export async function createTransport(
+  route: Route,
+  environment: NodeJS.ProcessEnv,
+): Promise<Transport> {
+  const proxy = proxyOf(route, environment)
+  const { protocol, hostname } = new URL(route.address)
+  const trust = [protocol, proxy?.protocol].includes('https:') && { secureContext: trustOf(route) }
+  if (proxy === undefined) return { ...trust }
+  if (!proxy.protocol.startsWith('http')) {
+    const message = `SSH needs an HTTP proxy, but ${proxy.host} is a SOCKS proxy. Set HTTPS_PROXY to an HTTP proxy, or add ${hostname} to NO_PROXY.`
+    throw new CommandFailure('ENVIRONMENT', message)
+  }
+  const { HttpsProxyAgent } = await import('https-proxy-agent')
+  // If the server has an IP address, the agent would compare its certificate with the name of the proxy.
+  const identity: { checkServerIdentity: typeof checkServerIdentity } = {
+    checkServerIdentity: (_, peer) => checkServerIdentity(hostname.replace(/[[\]]/g, ''), peer),
+  }
+  return { ...trust, ...identity, agent: new HttpsProxyAgent(proxy, { ...trust }) }
 }
 
 /** Sends a request, and returns the response without following a redirect. */
@@ -54,25 +73,23 @@ export async function send(transport: Transport, url: URL, sent: Sent): Promise<
   })
 }
 
-/** Returns a `fetch` for `ApiClient`. */
-export function fetchWith(transport: Transport): (url: URL, sent: Sent) => Promise<Response> {
-  return async (url, sent) => {
-    const response = await send(transport, url, sent).catch((error: unknown) => {
-      throw certificateFailure(url.origin, error) ?? error
-    })
-    const { statusCode: status = 502, headers } = response
-    const body = status === 204 ? (response.resume(), null) : Readable.toWeb(response)
-    return new Response(body, { status, headers: { location: headers.location ?? '' } })
-  }
-}
-
 /** Returns the failure for an error about the server's certificate; undefined for other errors. */
 export function certificateFailure(address: string, error: unknown): CommandFailure | undefined {
   const code = systemCode(error) ?? ''
   const advice = UNKNOWN_AUTHORITY.test(code)
-    ? ` If your site has its own certificate authority, run: ${ownCommand(`login ${address} --ca FILE`)}`
+    ? ` If your site has its own certificate authority, add it to this system, name its file in NODE_EXTRA_CA_CERTS, or run: ${ownCommand(`login ${address} --ca FILE`)}`
     : ''
   if (advice === '' && !code.includes('CERT')) return undefined
   const message = `The certificate of ${address} is not trusted: ${(error as Error).message}.${advice}`
   return new CommandFailure('CERTIFICATE', message)
+}
+
+/** Returns the failure for a request through a proxy. `cause` is an error, or the status of the proxy's refusal. */
+export function proxyFailure(address: string, proxy: URL, cause: unknown): CommandFailure {
+  const reason = typeof cause === 'number' ? `status ${cause}` : errorMessage(cause)
+  return new CommandFailure(
+    'NOT_RUNNING',
+    `Atelier does not answer at ${address} through the proxy ${proxy.host} (${reason}). If this server needs no proxy, add ${new URL(address).hostname} to NO_PROXY.`,
+    { cause },
+  )
 }

@@ -5,6 +5,7 @@ import { z } from 'zod'
 import { CLIENT_DAYS } from '../../auth/api-token.ts'
 import { readBearer } from '../../auth/bearer.ts'
 import { ownCommand } from '../../system/own-command.ts'
+import { isLoopback } from '../../system/proxy-variables.ts'
 import { tokenFromBrowser } from '../client/browser-login.ts'
 import { clientWith } from '../client/connect.ts'
 import { type Login, notLoggedIn, removeLogin, type Route } from '../client/login.ts'
@@ -16,7 +17,6 @@ import {
   storedLogins,
   storeLogin,
 } from '../client/logins.ts'
-import { isLoopback } from '../client/transport.ts'
 import type { CliContext } from '../context.ts'
 import { describe } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
@@ -58,7 +58,7 @@ export function loginCommands(context: CliContext): readonly Command[] {
 async function logIn(context: CliContext, address: string, options: LoginOptions): Promise<void> {
   const file = options.ca ?? (context.environment['NODE_EXTRA_CA_CERTS'] || undefined)
   const route = { address, authorities: file && readAuthorities(file) }
-  await requireAtelier(route)
+  await requireAtelier(route, context.environment)
   if (address.startsWith('http:') && !isLoopback(address))
     context.stderr.write(`atelier: Without HTTPS, others on the network can read your token.\n`)
   const token = options.withToken
@@ -66,11 +66,11 @@ async function logIn(context: CliContext, address: string, options: LoginOptions
     : await tokenFromBrowser(context, address, options.browser)
   if (readBearer(`Bearer ${token}`) === undefined)
     throw new CommandFailure('TOKEN_INVALID', 'That is not an API token. Tokens begin with atl_.')
-  const client = await clientWith({ ...route, token })
+  const client = clientWith({ ...route, token }, context.environment)
   const { user } = meBody.parse(await client.request('GET', '/api/v1/me'))
   const { suffix, replaced } = storeLogin(context.account.home, { ...route, token, user })
   if (replaced !== undefined && replaced.token !== token)
-    await revoke(replaced).catch(({ message }: Error) =>
+    await revoke(replaced, context.environment).catch(({ message }: Error) =>
       context.stderr.write(`atelier: ${message}\n`),
     )
   context.stdout.write(
@@ -83,8 +83,10 @@ async function logIn(context: CliContext, address: string, options: LoginOptions
 }
 
 /** Finds a wrong address, proxy or certificate before the user goes to the browser. */
-async function requireAtelier(route: Route): Promise<void> {
-  const { status, location } = await (await clientWith({ ...route, token: '' })).page('/health')
+async function requireAtelier(route: Route, environment: NodeJS.ProcessEnv): Promise<void> {
+  const { status, location } = await clientWith({ ...route, token: '' }, environment).page(
+    '/health',
+  )
   if (status === 200) return
   const advice = location ? `It redirects to ${location}.` : 'Check the address and your proxy.'
   const message = `${route.address} responded with status ${status}, and not as an Atelier server. ${advice}`
@@ -103,19 +105,22 @@ function readAuthorities(file: string): string {
   }
 }
 
-async function logOut({ account, stdout }: CliContext, { server }: ServerOption): Promise<void> {
+async function logOut(
+  { account, environment, stdout }: CliContext,
+  { server }: ServerOption,
+): Promise<void> {
   const stored = chosenLogin(account.home, server)
   if (stored === undefined) throw notLoggedIn()
   removeLogin(stored.folder)
-  await revoke(stored.login)
+  await revoke(stored.login, environment)
   stdout.write(`Signed out of ${stored.login.address}.\n`)
   const next = chosenLogin(account.home)
   if (next !== undefined) stdout.write(`Commands now use ${next.login.address}.\n`)
 }
 
-async function revoke(login: Login): Promise<void> {
+async function revoke(login: Login, environment: NodeJS.ProcessEnv): Promise<void> {
   try {
-    await (await clientWith(login)).request('DELETE', '/api/v1/client/token')
+    await clientWith(login, environment).request('DELETE', '/api/v1/client/token')
   } catch (error) {
     if (error instanceof CommandFailure && error.code === 'TOKEN_INVALID') return
     const message = `The old token is removed from this computer, but still valid. Revoke it at ${login.address}/tokens. ${(error as Error).message}`

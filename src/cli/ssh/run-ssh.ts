@@ -90,7 +90,7 @@ async function withAccess(
   const login = loginInUse(context, options)
   if (login !== undefined) return use(login)
   const named = namedAtelier(context.environment)
-  if (named !== undefined) return use({ ...named, isDirect: true })
+  if (named !== undefined) return use(named)
   const tokens = new OwnTokens({ client })
   const wanted = { name: 'atelier ssh', scopes: ['sessions', 'ssh'], expiresInDays: 7 }
   const { id, token } = await tokens.create(wanted)

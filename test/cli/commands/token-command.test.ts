@@ -80,7 +80,11 @@ t.test('explains an invalid token command', async (t) => {
 
 t.test('ATELIER_ADDRESS and ATELIER_TOKEN must both be valid, or both be unset', async (t) => {
   const good = { ATELIER_ADDRESS: ' https://atelier.example/ ', ATELIER_TOKEN: `${TOKEN}\n` }
-  t.strictSame(namedAtelier(good), { address: 'https://atelier.example', token: TOKEN })
+  t.strictSame(namedAtelier(good), {
+    address: 'https://atelier.example',
+    token: TOKEN,
+    isDirect: false,
+  })
   t.equal(namedAtelier({ ATELIER_ADDRESS: '', ATELIER_TOKEN: '' }), undefined)
   const cases: [address: string, token: string, says: RegExp][] = [
     ['', TOKEN, /set ATELIER_ADDRESS too/],

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { env } from 'node:process'
 import type { Readable, Writable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { WebSocket } from 'ws'
@@ -41,7 +42,7 @@ export async function runProxy(context: ProxyContext): Promise<void> {
   // Reading begins before the wait for the session, so that the end of ssh is noticed meanwhile.
   const stream = new ResumableStream({ input, output }).on('warning', warn)
   input.once('end', () => stream.end())
-  const server = new Server(access, await createTransport(access))
+  const server = new Server(access, await createTransport(access, env))
   const session = await runningSession(server, sessionNameIn(host, access.address), print)
   // ssh has already chosen the name from its configuration, and will only say "Permission denied".
   if (access.user !== undefined && access.user !== session.user) {
