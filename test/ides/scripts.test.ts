@@ -109,6 +109,7 @@ t.test(
     t.strictSame(given, CODE_SERVER_OPTIONS)
     const variables = run(vscodeScript(['sh', '-c', 'env'], context), shortPlace(t))
     t.ok(variables.includes('CODE_SERVER_RECONNECTION_GRACE_TIME=1209600'))
+    t.ok(variables.includes('NODE_USE_SYSTEM_CA=1'))
   },
 )
 

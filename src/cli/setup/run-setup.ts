@@ -17,6 +17,7 @@ import { readBackup } from '../../supervisor/backup-file.ts'
 import { tryJson } from '../../system/fallbacks.ts'
 import { packageManager } from '../../system/package-manager.ts'
 import { ProcessLock } from '../../system/process-lock.ts'
+import { proxyVariables } from '../../system/proxy-variables.ts'
 import type { CliContext } from '../context.ts'
 import { CommandFailure } from '../failure.ts'
 import { collectAnswers, collectSecrets } from './collect-answers.ts'
@@ -70,7 +71,11 @@ function openServer(context: CliContext): Server {
 function commandEnvironment({ environment }: CliContext): NodeJS.ProcessEnv {
   const kept = Object.entries(environment).filter(([name]) => !MISLEADING.includes(name))
   const folders = [environment['PATH'], '/usr/sbin', '/usr/bin', '/sbin', '/bin']
-  return { ...Object.fromEntries(kept), PATH: folders.filter(Boolean).join(delimiter) }
+  return {
+    ...Object.fromEntries(kept),
+    ...proxyVariables(environment),
+    PATH: folders.filter(Boolean).join(delimiter),
+  }
 }
 
 async function planAndRun(context: CliContext, flags: SetupFlags, server: Server): Promise<void> {

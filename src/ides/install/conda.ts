@@ -3,6 +3,7 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { BuiltInIde } from '../../config/ide-names.ts'
+import { systemBundle } from '../../system/trusted-certificates.ts'
 import type { InstallBuild } from './build.ts'
 import { choosePython } from './python.ts'
 import { commandExists } from './system-packages.ts'
@@ -34,14 +35,36 @@ export async function chooseConda(
 ): Promise<Conda> {
   for (const program of PROGRAMS) {
     if (await commandExists(program, build.environment['PATH'] ?? '')) {
-      return condaProgram(program, build, scratch)
+      return condaProgram(program, build, scratch, await condaTrust(program, build))
     }
   }
   return installRattler(await choosePython(build, ide), build, scratch)
 }
 
-function condaProgram(program: string, build: InstallBuild, scratch: string): Conda {
+/**
+ * Returns the variable that makes the tool trust the authorities of this system instead of those of its installation.
+ * The variable would override the tool's own `ssl_verify`, so it is left out if an administrator has set that.
+ */
+async function condaTrust(program: string, build: InstallBuild): Promise<Record<string, string>> {
+  const bundle = systemBundle(build.environment)
+  if (bundle === undefined || build.environment['REQUESTS_CA_BUNDLE']) return {}
+  // mamba 1 has the commands of conda, and mamba 2 those of micromamba.
+  const ask = (action: string) => build.run([program, 'config', action, 'ssl_verify', '--json'])
+  const setting = await (program === 'conda'
+    ? ask('--show')
+    : ask('list').catch(() => ask('--show')))
+  const isDefault = !/"ssl_verify": (?!true|"(<system>)?")/.test(setting)
+  return isDefault ? { CONDA_SSL_VERIFY: bundle, MAMBA_SSL_VERIFY: bundle } : {}
+}
+
+function condaProgram(
+  program: string,
+  build: InstallBuild,
+  scratch: string,
+  trust: Readonly<Record<string, string>>,
+): Conda {
   const environment = {
+    ...trust,
     CONDA_PKGS_DIRS: join(scratch, 'pkgs'),
     XDG_CACHE_HOME: join(scratch, 'cache'),
   }

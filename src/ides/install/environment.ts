@@ -1,3 +1,5 @@
+import { proxyVariables } from '../../system/proxy-variables.ts'
+
 /** Variables that npm, pip and test runners pass to child processes, and that would change the result of an installation. */
 const LEFTOVERS = [
   /^npm_(?:package|lifecycle|command|execpath|node_execpath)/i,
@@ -18,6 +20,7 @@ export function installEnvironment(
   return {
     PATH: '/usr/local/bin:/usr/bin:/bin',
     ...kept,
+    ...proxyVariables(kept),
     LC_ALL: 'C.UTF-8',
     DEBIAN_FRONTEND: 'noninteractive',
     PIP_DISABLE_PIP_VERSION_CHECK: '1',

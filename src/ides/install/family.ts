@@ -13,6 +13,7 @@ import type { InstallBuild, InstallPlan } from './build.ts'
 import { CommandFailed, runInstallCommand } from './command.ts'
 import { makeBuild, publishBuild, removeOldBuilds } from './directory.ts'
 import { installEnvironment } from './environment.ts'
+import { withSystemTrust } from './system-trust.ts'
 import { asInstallError, InstallError } from './error.ts'
 import type { InstallOptions } from './options.ts'
 import { InstallReport } from './report.ts'
@@ -116,14 +117,16 @@ export function buildIn(
     environment,
     log,
     run: (words, { cwd = directory, environment: extra, onLine, signal: own } = {}) =>
-      runInstallCommand({
-        words,
-        cwd,
-        environment: { ...environment, ...extra },
-        logFile: paths.log,
-        signal: own === undefined ? signal : AbortSignal.any([signal, own]),
-        timeoutMs: COMMAND_TIMEOUT_MS,
-        ...(onLine === undefined ? {} : { onLine }),
-      }),
+      withSystemTrust({ ...environment, ...extra }, (trusting) =>
+        runInstallCommand({
+          words,
+          cwd,
+          environment: trusting,
+          logFile: paths.log,
+          signal: own === undefined ? signal : AbortSignal.any([signal, own]),
+          timeoutMs: COMMAND_TIMEOUT_MS,
+          ...(onLine === undefined ? {} : { onLine }),
+        }),
+      ),
   }
 }

@@ -1,6 +1,7 @@
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { systemCode } from '../../errors.ts'
+import { findProxy, proxyVariables } from '../../system/proxy-variables.ts'
 import { CommandFailed } from '../install/command.ts'
 import { knownMishap } from '../install/error.ts'
 import { buildIn } from '../install/family.ts'
@@ -29,7 +30,10 @@ export async function fetchExtensions(
   options: InstallOptions,
 ): Promise<string | undefined> {
   const { names, gallery, vsixDirectory: folder } = fetch.choice
-  if (folder === undefined) return run(fetch, names, galleryVariable(gallery), options)
+  if (folder === undefined) {
+    const variables = { ...galleryVariable(gallery), ...withoutProxy(gallery, options.environment) }
+    return run(fetch, names, variables, options)
+  }
   let files: readonly string[]
   try {
     files = (await readdir(folder)).filter((name) => /\.vsix$/i.test(name))
@@ -38,6 +42,15 @@ export async function fetchExtensions(
   }
   const paths = files.toSorted().map((name) => join(folder, name))
   return run(fetch, paths, NO_GALLERY, options)
+}
+
+/** code-server ignores NO_PROXY. So this returns empty proxy variables if the site's gallery needs no proxy. */
+function withoutProxy(
+  gallery: string | undefined,
+  environment: InstallOptions['environment'],
+): Record<string, string> {
+  if (gallery === undefined || findProxy(gallery, environment) !== undefined) return {}
+  return Object.fromEntries(Object.keys(proxyVariables(environment)).map((name) => [name, '']))
 }
 
 async function run(

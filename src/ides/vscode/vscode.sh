@@ -9,6 +9,8 @@ unset VSCODE_IPC_HOOK_CLI
 # computation in a terminal overnight, and a timer of Node can wait at most 24 days. It is a variable instead of the
 # option, because code-server before 4.113 refuses options that it does not know.
 export CODE_SERVER_RECONNECTION_GRACE_TIME=1209600
+# Without this, downloads of extensions fail behind a proxy whose authority only the system trusts.
+export NODE_USE_SYSTEM_CA="${NODE_USE_SYSTEM_CA:-1}"
 
 data=$ATELIER_DIRECTORY/vscode
 shared=$GIVEN_HOME/.local/share/atelier/vscode

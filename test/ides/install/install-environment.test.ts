@@ -1,11 +1,13 @@
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import t from 'tap'
 import { installEnvironment } from '../../../src/ides/install/environment.ts'
 import { knownMishap } from '../../../src/ides/install/error.ts'
+import { withSystemTrust } from '../../../src/ides/install/system-trust.ts'
 
 for (const name of [
   'PATH',
   'HOME',
-  'https_proxy',
   'NODE_EXTRA_CA_CERTS',
   'PIP_INDEX_URL',
   'PIP_CERT',
@@ -35,6 +37,29 @@ for (const name of [
 ]) {
   t.notHas(installEnvironment({ [name]: 'x' }), { [name]: 'x' }, `${name} is not passed on`)
 }
+
+t.has(
+  installEnvironment({ HTTPS_PROXY: 'proxy.test:3128' }),
+  { https_proxy: 'http://proxy.test:3128', HTTPS_PROXY: 'http://proxy.test:3128' },
+  'the proxy is passed on in the form that each tool reads',
+)
+
+t.test('Node and pip get the authorities of the system, and keep their settings', async (t) => {
+  const folder = t.testdir({ system: 'of the system', extra: 'of the caller' })
+  const [SSL_CERT_FILE, NODE_EXTRA_CA_CERTS] = [join(folder, 'system'), join(folder, 'extra')]
+  const given = { SSL_CERT_FILE, NODE_EXTRA_CA_CERTS, XDG_CONFIG_DIRS: '/site' }
+  const file = await withSystemTrust(
+    given,
+    async ({ NODE_EXTRA_CA_CERTS: file = '', XDG_CONFIG_DIRS = '' }) => {
+      const [defaults = '', ...others] = XDG_CONFIG_DIRS.split(':')
+      t.equal(readFileSync(file, 'utf8'), 'of the system\nof the caller')
+      t.match(readFileSync(join(defaults, 'pip/pip.conf'), 'utf8'), `cert = ${SSL_CERT_FILE}`)
+      t.strictSame(others, ['/site'])
+      return file
+    },
+  )
+  t.notOk(existsSync(file))
+})
 
 for (const [output, message] of [
   ['npm error code ENOSPC', 'The disk is full.'],
