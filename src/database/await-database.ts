@@ -19,8 +19,8 @@ export async function awaitDatabase({
   readonly applicationName: string
   readonly log: Log
   readonly signal: AbortSignal
-  /** Called once if it must wait. */
-  readonly onWait?: () => void
+  /** Called with each new reason to wait. */
+  readonly onWait?: (reason: string) => void
 }): Promise<Database> {
   let reported: string | undefined
   for (;;) {
@@ -29,10 +29,10 @@ export async function awaitDatabase({
     } catch (error) {
       if (!(error instanceof AtelierError) || error.code !== 'DATABASE_UNAVAILABLE') throw error
       if (signal.aborted) throw error
-      if (reported === undefined) onWait?.()
       const reason = describeError(error.cause)
       if (reason !== reported) {
         options.log.warn({ reason }, 'waiting for the database, which does not respond yet')
+        onWait?.(reason)
         reported = reason
       }
       await delay(RETRY_MS, undefined, { signal })

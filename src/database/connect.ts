@@ -256,7 +256,7 @@ export async function connectDatabase(options: {
     return database
   } catch (error) {
     await database.close()
-    const problem = urlProblem(error)
+    const problem = await urlProblem(error, config)
     throw problem === undefined ? error : new ConfigError([problem])
   }
 }
@@ -265,7 +265,9 @@ async function firstPrimary(watch: PrimaryWatch): Promise<Server> {
   const primary = await watch.search()
   if (primary) return primary
   // While a single server may still become usable, the caller can wait for it.
-  const problems = watch.states.map(({ error }) => urlProblem(error))
+  const problems = await Promise.all(
+    watch.states.map(({ error, server }) => urlProblem(error, server.config)),
+  )
   if (problems.every((each) => each !== undefined)) throw new ConfigError([...new Set(problems)])
   throw new AtelierError('DATABASE_UNAVAILABLE', undefined, { cause: new NoPrimary(watch.states) })
 }

@@ -4,6 +4,7 @@ import { parseDatabaseUrl } from '../config/database-url.ts'
 import { systemCode } from '../errors.ts'
 import { systemBundle } from '../system/trusted-certificates.ts'
 import type { LocalConnection } from './embedded/await-server.ts'
+import { withSystemTrust } from './system-trust.ts'
 import { parameterProblems } from './url-parameters.ts'
 
 const CONNECT_SECONDS = 3
@@ -48,7 +49,8 @@ export function parseServers(
   const [database = ''] = [first, ...others].map(databaseOf)
   const problems = parameterProblems(parameters, database)
   if (problems.length > 0) throw new ConfigError(problems)
-  return [first, ...others]
+  const trusting = ({ name, config }: Server) => ({ name, config: withSystemTrust(config) })
+  return [trusting(first), ...others.map(trusting)]
 }
 
 /** `pg` would take `sslrootcert=system` for the name of a file. As in libpq, that value implies `verify-full`. */
@@ -57,7 +59,7 @@ function withSystemBundle(url: string, parameters: URLSearchParams): string {
   if ((parameters.get('sslmode') ?? 'verify-full') !== 'verify-full') {
     throw new ConfigError(['database.url: sslrootcert=system needs sslmode=verify-full'])
   }
-  // Of repeated parameters, the last one counts. Without a file, Node uses its own authorities.
+  // Of repeated parameters, the last one counts. Without a file, `withSystemTrust` applies.
   return `${url}&sslmode=verify-full&sslrootcert=${encodeURIComponent(systemBundle() ?? '')}`
 }
 

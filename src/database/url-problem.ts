@@ -1,4 +1,6 @@
+import type pg from 'pg'
 import { AtelierError, systemCode } from '../errors.ts'
+import { needsTls } from './needs-tls.ts'
 
 /** Certificates that this server does not trust. Expired ones are renewed, so they may pass. */
 const UNTRUSTED =
@@ -8,16 +10,19 @@ const NO_AGREEMENT =
   /^ERR_SSL_\w*(PROTOCOL|VERSION|CIPHER|HANDSHAKE_FAILURE|UNKNOWN_CA|CERTIFICATE)/
 
 /**
- * Returns what is wrong with `database.url` and how to fix it, if a connection failed for a reason
- * that waiting cannot fix. Returns undefined for all other errors.
+ * Returns what is wrong with `database.url` and how to fix it, if a connection with `config` failed
+ * for a reason that waiting cannot fix. Returns undefined for all other errors.
  */
-export function urlProblem(error: unknown): string | undefined {
+export async function urlProblem(
+  error: unknown,
+  config: pg.ClientConfig,
+): Promise<string | undefined> {
   const cause = error instanceof AtelierError ? error.cause : error
   if (!(cause instanceof Error)) return undefined
   const { message } = cause
   const code = systemCode(cause) ?? ''
   if (UNTRUSTED.test(code)) {
-    return `database.url: this server does not trust the certificate of the database (${message}). Add sslrootcert=FILE with the certificate of its authority. To encrypt without checking the certificate, as psql does, use sslmode=require&uselibpqcompat=true`
+    return `database.url: this server does not trust the certificate of the database (${message}). Add its authority to this system, or add sslrootcert=FILE with the certificate of that authority. To encrypt without checking the certificate, as psql does, use sslmode=require&uselibpqcompat=true`
   }
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     return `database.url: the certificate of the database is for another host (${message}). Use a host name from the certificate. To check only its authority, use sslmode=verify-ca&uselibpqcompat=true&sslrootcert=FILE`
@@ -27,6 +32,9 @@ export function urlProblem(error: unknown): string | undefined {
   }
   if (message.startsWith('The server does not support SSL')) {
     return 'database.url: the URL asks for TLS, but the database does not offer it. Set ssl = on in postgresql.conf, or remove sslmode from the URL. Unlike psql, Atelier needs TLS also with sslmode=prefer'
+  }
+  if (await needsTls(cause, config)) {
+    return 'database.url: the database accepts only TLS from this server, and the URL does not ask for it. Add sslmode=verify-full to the URL. Unlike psql, Atelier does not try TLS without sslmode'
   }
   if (message === 'SSL required') {
     return 'database.url: the connection pooler accepts only TLS. Add sslmode=verify-full to the URL'

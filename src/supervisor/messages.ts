@@ -4,9 +4,13 @@ import { configSchema } from '../config/schema.ts'
 export const nodeMessage = z.discriminatedUnion('type', [
   z.object({ type: z.literal('ready'), port: z.number(), signInToken: z.string().optional() }),
   z.object({ type: z.literal('failed'), reason: z.string() }),
+  z.object({ type: z.literal('waiting'), what: z.string(), isLimited: z.boolean() }),
 ])
 
 export type NodeMessage = z.infer<typeof nodeMessage>
+
+/** The variable with which a supervisor asks its node for `waiting`. Up to release 0.4.0, that message ends a supervisor. */
+export const REPORT_WAITS = 'ATELIER_REPORT_WAITS'
 
 /** The message with which a process passes SIGHUP on to `atelier start`, which reads the configuration for all. */
 export const RELOAD_MESSAGE = { type: 'reload' } as const

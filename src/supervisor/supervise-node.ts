@@ -1,6 +1,6 @@
 import type { Config } from '../config.ts'
 import type { Listener } from './listener.ts'
-import { nodeMessage } from './messages.ts'
+import { nodeMessage, REPORT_WAITS } from './messages.ts'
 import type { NodeIdentity } from './node-identity.ts'
 import { childEnvironment, configNews, type StartContext, type Stops } from './start-context.ts'
 import { logFile, SupervisedProcess } from './supervised-process.ts'
@@ -39,6 +39,11 @@ export async function superviseNode(
     const onMessage = (raw: unknown, handle: unknown) => {
       const message = nodeMessage.parse(raw)
       if (message.type === 'failed') return reject(new Error(message.reason))
+      if (message.type === 'waiting') {
+        // For the built-in database, "Starting the database" already explains a wait that has a limit.
+        const isExplained = message.isLimited && live.config.database.url === undefined
+        return isExplained ? undefined : context.print(message.what)
+      }
       if (isFirst) listener?.hold(handle)
       const { port, signInToken } = message
       onReady({ port, signInToken, pid: node.pid, isFirst })
@@ -52,6 +57,7 @@ export async function superviseNode(
       environment: () => ({
         ...childEnvironment(config(), context),
         ...identity?.environment,
+        [REPORT_WAITS]: 'yes',
         ATELIER_NODE: listener && (listener.isHeld ? 'again' : 'first'),
       }),
       logFile: logFile(config(), 'node.log'),

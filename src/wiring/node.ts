@@ -92,9 +92,9 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   nameService.run = lookupShells()
   const user = singleUser(config)
   const source = requireDatabase(config)
-  const onWait = () => {
+  const onWait = (reason: string) => {
     void options.unavailable.open()
-    options.onWait?.('Waiting for the database, which does not respond.')
+    options.onWait?.(`Waiting for the database: ${reason}`)
   }
   const database = await awaitDatabase({
     source,

@@ -1,6 +1,6 @@
 import { createServer, type AddressInfo } from 'node:net'
 import pg from 'pg'
-import t from 'tap'
+import t, { type Test } from 'tap'
 import { ConfigError } from '../../src/config.ts'
 import type { Log } from '../../src/log.ts'
 import { awaitDatabase } from '../../src/database/await-database.ts'
@@ -9,6 +9,7 @@ import { parseServers } from '../../src/database/servers.ts'
 import { authority } from '../fixtures/network/authority.ts'
 import { database } from '../fixtures/database.ts'
 import { silent } from '../fixtures/silent-log.ts'
+import { tlsOnlyPostgres } from '../fixtures/postgres/tls-only-postgres.ts'
 import { tlsDatabase } from '../fixtures/postgres/tls-database.ts'
 import { until } from '../fixtures/until.ts'
 import { strictly } from '../fixtures/strictly.ts'
@@ -107,6 +108,15 @@ t.test('a server that accepts connections but does not respond is unavailable', 
   )
 })
 
+function trustAsSystem(t: Test, file: string): void {
+  const before = process.env['SSL_CERT_FILE']
+  process.env['SSL_CERT_FILE'] = file
+  t.teardown(() => {
+    if (before === undefined) delete process.env['SSL_CERT_FILE']
+    else process.env['SSL_CERT_FILE'] = before
+  })
+}
+
 t.test(
   'reports a permanent TLS problem as a mistake in database.url and says how to fix it',
   async (t) => {
@@ -133,12 +143,7 @@ t.test(
       open(`${elsewhere}?sslmode=verify-ca&uselibpqcompat=true&sslrootcert=${ca.file}`),
     )
 
-    const before = process.env['SSL_CERT_FILE']
-    process.env['SSL_CERT_FILE'] = ca.file
-    t.teardown(() => {
-      if (before === undefined) delete process.env['SSL_CERT_FILE']
-      else process.env['SSL_CERT_FILE'] = before
-    })
+    trustAsSystem(t, ca.file)
     await t.resolves(open(`${here}?sslrootcert=system&channel_binding=prefer`))
     await t.rejects(open(`${elsewhere}?sslrootcert=system`), mistake(/for another host/))
 
@@ -150,8 +155,33 @@ t.test(
   },
 )
 
+t.test('tells a server that requires TLS from one that refuses this host', async (t) => {
+  const ca = authority(t)
+  const client = ca.sign('client', 'DNS:client')
+  const { urlOf } = await tlsOnlyPostgres(t, ca.sign('db', 'DNS:localhost'), ca.file)
+  const open = (source: string) => connectDatabase({ source, applicationName, log: silent })
+  const needsTls = { name: 'ConfigError', message: /accepts only TLS .* sslmode=verify-full/ }
+  await t.rejects(open(urlOf('atelier')), needsTls)
+  await t.rejects(open(`${urlOf('atelier')}?sslmode=disable`), needsTls)
+  await t.rejects(open(urlOf('atelier').replace(/@([^/]+)/, '@$1,$1')), needsTls, 'several hosts')
+  await t.rejects(open(urlOf('postgres')), needsTls, 'with a client certificate')
+  await t.rejects(open(urlOf('template1')), {
+    code: 'DATABASE_UNAVAILABLE',
+    cause: { code: '28000' },
+  })
+
+  trustAsSystem(t, ca.file)
+  const files = `sslcert=${client.certificate_file}&sslkey=${client.key_file}`
+  for (const more of ['', '&sslnegotiation=direct'])
+    await t.resolves(
+      open(`${urlOf('postgres')}?sslmode=verify-full&${files}${more}`).then((db) => db.close()),
+      'the authorities of the system count without sslrootcert',
+    )
+})
+
 t.test('a node that waits for the database logs each new reason once', async (t) => {
   const reasons: unknown[] = []
+  const reported: unknown[] = []
   const log: Log = { ...silent, warn: (line: object) => void reasons.push(line) }
   const nowhere = server.url.replace(server.connection.password, 'open-sesame')
   await server.stop()
@@ -161,6 +191,7 @@ t.test('a node that waits for the database logs each new reason once', async (t)
     applicationName,
     log,
     signal: stop.signal,
+    onWait: (reason) => void reported.push({ reason }),
   })
   const ended = t.rejects(waiting)
   await until(() => reasons.length > 0)
@@ -168,6 +199,7 @@ t.test('a node that waits for the database logs each new reason once', async (t)
   await until(() => reasons.some((line) => /28P01/.test(JSON.stringify(line))))
   stop.abort()
   await ended
+  t.strictSame(reported, reasons)
   t.match(reasons[0], { reason: /ENOENT|ECONNREFUSED/ })
   t.equal(new Set(reasons.map((line) => JSON.stringify(line))).size, reasons.length)
 })

@@ -15,7 +15,7 @@ import { createLog } from '../../log.ts'
 import { nodeAccount } from '../../system/accounts/node-account.ts'
 import { programFiles } from '../../system/program-files.ts'
 import { bindSmallPort } from '../../gateway/listen.ts'
-import type { NodeMessage } from '../../supervisor/messages.ts'
+import { type NodeMessage, REPORT_WAITS } from '../../supervisor/messages.ts'
 import { lastingPath } from '../../supervisor/program-copy.ts'
 import { systemdLink } from '../../system/systemd-link.ts'
 import { type ConfigOptions, followConfig } from '../options/config-options.ts'
@@ -96,7 +96,11 @@ async function runOn(
       withSignInLink: isFirst,
       ...(listener && { listener }),
       sockets: { metrics: inherited.metrics, redirect },
-      onWait: (what, limit) => systemd.notifyStatus(what, limit),
+      onWait(what, limit) {
+        systemd.notifyStatus(what, limit)
+        if (environment[REPORT_WAITS])
+          tell({ type: 'waiting', what, isLimited: limit !== undefined })
+      },
     })
     const { port, signInToken } = node
     // Only the first node's parent may hold the socket; otherwise connections would wait for a node that has stopped.

@@ -57,7 +57,7 @@ export const database: Check = {
       )
       const servers = db.servers.length === 0 ? '' : ` (${describeStates(db.servers)})`
       const says = `Postgres ${row?.version ?? ''} answers in ${ms.toFixed(1)} ms${servers}`
-      const mend = mendOfServers(db.servers)
+      const mend = await mendOfServers(db.servers)
       if (mend !== undefined) return warning(`${says}.`, mend)
       if (ms < SLOW_MS) return ok(`${says}.`)
       return warning(
@@ -66,12 +66,12 @@ export const database: Check = {
       )
     } catch (error) {
       if (error instanceof CheckSkipped) throw error
-      return findingOf(error)
+      return await findingOf(error)
     }
   },
 }
 
-function findingOf(error: unknown) {
+async function findingOf(error: unknown) {
   if (error instanceof ConfigError) {
     return failed(
       `${error.problems.join('. ')}.`,
@@ -79,7 +79,8 @@ function findingOf(error: unknown) {
     )
   }
   const cause = error instanceof Error && error.cause !== undefined ? error.cause : error
-  const mend = cause instanceof NoPrimary ? (mendOfServers(cause.states) ?? PROMOTE) : mendOf(cause)
+  const mend =
+    cause instanceof NoPrimary ? ((await mendOfServers(cause.states)) ?? PROMOTE) : mendOf(cause)
   return failed(`Cannot connect to the database (${describeError(cause)}).`, mend)
 }
 
@@ -89,9 +90,12 @@ function mendOf(error: unknown): string {
 }
 
 /** Returns how to fix what endangers a failover: a second writable server, or one that this server cannot use. */
-function mendOfServers(states: readonly ServerState[]): string | undefined {
+async function mendOfServers(states: readonly ServerState[]): Promise<string | undefined> {
   const outdated = states.find(({ role }) => role === 'outdated')
   if (outdated) return `Stop Postgres on ${outdated.server.name}, and rebuild it as a standby.`
   const away = states.find(({ role }) => role === 'away')
-  return away && `For ${away.server.name}: ${urlProblem(away.error) ?? mendOf(away.error)}`
+  return (
+    away &&
+    `For ${away.server.name}: ${(await urlProblem(away.error, away.server.config)) ?? mendOf(away.error)}`
+  )
 }
