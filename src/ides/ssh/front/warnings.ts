@@ -138,9 +138,16 @@ async function readSession(
 
 /** Avoids `fetch`, whose WebAssembly needs more address space than some clusters allow. */
 async function request(url: string, token: string): Promise<IncomingMessage> {
-  const { get } = await (url.startsWith('https:') ? import('node:https') : import('node:http'))
+  const isSecure = url.startsWith('https:')
+  const { get } = await (isSecure ? import('node:https') : import('node:http'))
+  const trust = isSecure && {
+    secureContext: (await import('../../../system/trusted-certificates.ts')).trustedContext(),
+  }
   const headers = { authorization: `Bearer ${token}` }
   return new Promise((resolve, reject) => {
-    get(url, { headers, signal: AbortSignal.timeout(CHECK_MS) }, resolve).on('error', reject)
+    get(url, { ...trust, headers, signal: AbortSignal.timeout(CHECK_MS) }, resolve).on(
+      'error',
+      reject,
+    )
   })
 }
