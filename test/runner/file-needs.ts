@@ -77,6 +77,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/other-browsers/': ['accounts', 'r'],
   'long/other-browsers/firefox': ['firefox'],
   'long/other-browsers/webkit': ['webkit'],
+  'long/proxy/': ['mounts', 'network'],
   'long/recovery/': ['systemd', 'network', 'ssh'],
   'long/reports/like-papermill': ['r'],
   'long/rstudio/cluster': ['slurm'],

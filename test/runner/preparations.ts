@@ -76,6 +76,12 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   [/^notebooks\/oldest-python\./, 'test/long/notebooks/install-oldest-python.sh'],
   [/^notebooks\/pixi\./, 'test/fixtures/conda.sh', join(TEST_CACHE, 'pixi'), 'pixi=0.69'],
   [/^notebooks\/project-tools\./, 'test/long/notebooks/install-project-tools.sh'],
+  [
+    /^proxy\//,
+    'test/fixtures/conda.sh',
+    join(TEST_CACHE, 'installers'),
+    ...'python=3.11 pip conda micromamba py-rattler<0.31 postgresql=17'.split(' '),
+  ],
   [/^reports\//, 'test/long/reports/install-python.sh'],
   [
     /^(rstudio\/everyday|slurm\/login-node)\./,
