@@ -39,9 +39,12 @@ export async function configureSsh(context: CliContext, options: ConfigureOption
 }
 
 /** Returns the labels of the user's sessions; none if the server does not list them. */
-async function labelsAt({ stderr }: CliContext, login: Login): Promise<readonly string[]> {
+async function labelsAt(
+  { environment, stderr }: CliContext,
+  login: Login,
+): Promise<readonly string[]> {
   try {
-    const all = await new OwnSessions({ client: await clientWith(login) }).list()
+    const all = await new OwnSessions({ client: clientWith(login, environment) }).list()
     const hasEnded = ({ state }: OwnSession) => state === 'Stopped' || state === 'Failed'
     const labels = all.map((session) => hostLabelAmong(all, session, hasEnded))
     return labels.filter((label) => /^\w[\w-]*$/.test(label))
