@@ -12,6 +12,7 @@ import { RanFor } from '../ran-for.tsx'
 import { useNow } from '../../live/use-now.ts'
 import { exitWords } from './exit-words.ts'
 import { formatCommandLine, usedWords } from './job-facts-words.ts'
+import { WebhookState } from './webhook-state.tsx'
 import styles from './job.module.css'
 
 /** The few facts that stand above the output. */
@@ -57,7 +58,14 @@ export function JobFacts({ job }: { job: JobView }): ReactNode {
       <Fact term="Variables">
         {job.environmentNames.length === 0 ? null : job.environmentNames.join(', ')}
       </Fact>
-      <Fact term="Webhook">{job.webhook}</Fact>
+      <Fact term="Webhook" wide>
+        {job.webhook === null ? null : (
+          <>
+            {job.webhook}
+            <WebhookState job={job} />
+          </>
+        )}
+      </Fact>
       <Fact term="Readers">{job.notify?.documentTo?.join(', ') ?? null}</Fact>
       <Programs job={job} />
       <Fact term="#SBATCH lines" wide>
