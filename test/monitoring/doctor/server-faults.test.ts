@@ -86,6 +86,12 @@ t.test(
     execFileSync('sh', ['-c', `${mend(key)}; ${mend(url)}`])
     t.match(await look(), /^ok: 2 files with secrets/)
 
+    const authority = join(folder, 'database-ca.pem')
+    await writeFile(authority, '', { mode: 0o600 })
+    await writeFile(url, `postgres://a:secret@127.0.0.1:1/a?sslrootcert=${authority}\n`)
+    t.match(await look(), `cannot read ${authority}. Allow it: ${mend(authority)}`)
+    execFileSync('sh', ['-c', mend(authority)])
+
     await chmod(folder, 0o700)
     t.match(
       await look(),

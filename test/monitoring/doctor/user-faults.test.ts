@@ -93,6 +93,7 @@ t.test('problems with accounts and home directories', async (t) => {
     appendFileSync(join(home, '.profile'), 'echo Welcome; umask 027\n')
     const finding = async (umask: string) =>
       (await look('umask', { 'launcher.umask': umask })).of('umask')
+    t.match((await look('umask')).of('umask'), 'skipped: launcher.umask is not set')
     const login = `and a login of ${user} has 0027.`
     t.match(await finding('0022'), `warning: launcher.umask is 0022, ${login}`)
     t.equal(await finding('077'), `ok: launcher.umask is 077, ${login}`)

@@ -30,8 +30,20 @@ export function findNodeFiles(config: Config, configFile: string | undefined): N
       holds: inline.join(' and '),
     })),
   ]
-  const open = there([configFile, peer.certificate_file, peer.ca_file, server.certificate_file])
+  const certificates = [
+    peer.certificate_file,
+    peer.ca_file,
+    server.certificate_file,
+    config.mail.ca_file,
+  ]
+  const open = there([configFile, ...certificates, ...filesInUrl(config.database.url)])
   return { secrets, all: [...new Set([...open, ...secrets.map(({ file }) => file)])] }
+}
+
+/** Returns the TLS files that the URL of the database names. */
+function filesInUrl(url = ''): readonly (string | undefined)[] {
+  const parameters = new URLSearchParams(/\?(.*)/s.exec(url)?.[1])
+  return ['sslrootcert', 'sslcert', 'sslkey'].map((name) => parameters.getAll(name).at(-1))
 }
 
 function there(files: readonly (string | undefined)[]): readonly string[] {

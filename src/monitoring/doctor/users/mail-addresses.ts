@@ -4,7 +4,7 @@ import { usesProvider } from '../../../config/tables/auth-table.ts'
 import { PostgresMailStore } from '../../../database/stores/deliveries/mail-store.ts'
 import { addressOf } from '../../../deliveries/mail/addresses.ts'
 import { formatCount } from '../../../system/formats/format-count.ts'
-import { type Check, type Finding, ok, warning } from '../check.ts'
+import { type Check, type Finding, ok, skipped, warning } from '../check.ts'
 
 /** Finds users for whom the identity provider sends no address that Atelier trusts. */
 export const mailAddresses: Check = {
@@ -14,6 +14,7 @@ export const mailAddresses: Check = {
   isFor: ({ mail, auth }) => mail.host !== undefined && usesProvider(auth.method),
   dependsOn: ['database'],
   async run({ config, database }) {
+    if (!usesProvider(config.auth.method)) return skipped('Users sign in at no identity provider.')
     const store = new PostgresMailStore({ database: await database() })
     return judgeAddresses(await store.usersWithoutAddress(config.auth.lifetime_seconds), config)
   },

@@ -14,13 +14,19 @@ export const umask: Check = {
   dependsOn: ['home'],
   isFor: (config) => config.launcher.umask !== undefined,
   async run(context) {
+    const { umask: configured } = context.config.launcher
+    if (configured === undefined) {
+      return skipped(
+        "launcher.umask is not set, so jobs get the stricter of 0022 and their login's.",
+      )
+    }
     requireLocalHomes(context.config)
     const { name } = await accountLookedAt(context)
     if (!context.account.root) return skipped(`Only root can log in as ${name}.`)
     const script = 'su --login --command umask -- "$1" </dev/null'
     const login = LAST_LINE_OCTAL.exec(await runOwnScript(script, [name]).catch(() => ''))?.[1]
     if (login === undefined) return skipped(`"su --login ${name}" prints no umask.`)
-    return compareUmasks({ name, login, configured: context.config.launcher.umask ?? '' })
+    return compareUmasks({ name, login, configured })
   },
 }
 
