@@ -73,6 +73,14 @@ t.test('a job names the broken environment of its project', async (t) => {
   }
 })
 
+t.test('a job says if the Python of its project may not run, as with noexec', async (t) => {
+  const { home, shell } = account(t)
+  shell('python3 -m venv --without-pip --copies a/.venv && chmod a-x a/.venv/bin/python*')
+  const output = await runJob(t, 'python', home, write(home, 'a/a.py', 'print(1)'))
+  t.match(output, 'a/.venv does not work, because its Python may not run')
+  t.notMatch(output, 'rebuild')
+})
+
 t.test(
   'a template that has lost its Python is not copied over the personal environment',
   async (t) => {

@@ -27,6 +27,10 @@ has_lost_python() {
 needs_rebuild() {
   # A container image or a cluster's module has another Python on purpose.
   [ -z "${ATELIER_SITE_PYTHON:-}" ] && [ -O "$1" ] || return 1
+  if [ -f "$1/bin/python" ] && [ ! -x "$1/bin/python" ]; then
+    offer="The Python environment $1 does not work, because its Python may not run. If your home is mounted with noexec, create the environment from a Python of the server, and without --copies."
+    return 0
+  fi
   # The test may start its Python.
   { [ "$1" = "$environment" ] || may_run "$1"; } && has_lost_python "$1" || return 1
   for word in "$home"/.virtualenvs/python3*/".rebuilt-from-${1##*/}"; do
