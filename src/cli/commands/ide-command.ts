@@ -50,11 +50,9 @@ export function ideCommand(context: CliContext): Command {
   const ide = new Command('ide')
     .summary('list, install, roll back and pack IDEs')
     .description('Commands for the IDEs that sessions run, and for their Python environments.')
-  for (const each of [list, install, rollback, ...ideFileCommands(context)]) {
-    ide.addCommand(withOwnUmask(each, context))
-  }
-  // This command writes the user's files, so the user's umask applies.
-  ide.addCommand(ideEnvironmentCommand(context))
+  const installers = [install, rollback].map((command) => withOwnUmask(command, context))
+  const others = [...ideFileCommands(context), ideEnvironmentCommand(context)]
+  for (const command of [list, ...installers, ...others]) ide.addCommand(command)
   return ide
 }
 

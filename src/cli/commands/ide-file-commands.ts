@@ -8,6 +8,7 @@ import { type ConfigOptions, readConfig, withConfig } from '../options/config-op
 import type { CliContext } from '../context.ts'
 import { describe, type JsonOption, withJson } from '../describe.ts'
 import { CommandFailure, describeError } from '../failure.ts'
+import { withOwnUmask } from '../own-umask.ts'
 import { print } from '../print.ts'
 
 type Options = ConfigOptions & JsonOption
@@ -36,7 +37,7 @@ export function ideFileCommands(context: CliContext): readonly Command[] {
   })
     .argument('<file>', 'the file to install')
     .action((file: string, options: Options) => unpackFrom(context, resolve(file), options))
-  return [pack, unpack]
+  return [pack, withOwnUmask(unpack, context)]
 }
 
 async function packInto(
