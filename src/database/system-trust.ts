@@ -18,7 +18,7 @@ export function withSystemTrust(config: pg.ClientConfig): pg.ClientConfig {
   const [, start = '', query = ''] = /^([^?]*)\??(.*)$/s.exec(config.connectionString ?? '') ?? []
   const parameters = new URLSearchParams(query)
   const value = (name: string) => parameters.getAll(name).at(-1) || undefined
-  const others = query.split('&').filter((each) => !TLS_PARAMETER.test(each))
+  const others = query.split('&').filter((pair) => !TLS_PARAMETER.test(pair))
   return {
     ...config,
     connectionString: `${start}?${others.join('&')}`,

@@ -20,7 +20,7 @@ export function isLoopback(address: string | URL): boolean {
 export function findProxy(address: string | URL, environment: Environment): URL | undefined {
   const url = new URL(address)
   const names = [url.protocol === 'https:' ? 'https_proxy' : 'http_proxy', 'all_proxy']
-  const name = names.find((each) => readVariable(environment, each) !== '')
+  const name = names.find((variable) => readVariable(environment, variable) !== '')
   if (name === undefined || isLoopback(url)) return undefined
   const exceptions = readVariable(environment, 'no_proxy').toLowerCase()
   if (exceptions.split(/[\s,]+/).some((entry) => isExcepted(url, entry))) return undefined

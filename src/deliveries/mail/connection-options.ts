@@ -3,14 +3,11 @@ import { isIP } from 'node:net'
 import { hostname } from 'node:os'
 import { createSecureContext, type SecureContext } from 'node:tls'
 import type { Config } from '../../config.ts'
-import { trustedCertificates } from '../../system/trusted-certificates.ts'
+import { trustedContext } from '../../system/trusted-certificates.ts'
 
 const CONNECT_MS = 10_000
 /** A server may scan a large mail before it answers. */
 const SILENCE_MS = 60_000
-
-/** Created once, because reading all authorities takes a considerable part of a second. */
-let systemContext: SecureContext | undefined
 
 /** Returns nodemailer's options for a connection to the SMTP server. */
 export async function connectionOptions(config: Pick<Config, 'mail'>) {
@@ -42,6 +39,5 @@ export function heloName(
 
 async function secureContextFor(caFile: string | undefined): Promise<SecureContext> {
   if (caFile !== undefined) return createSecureContext({ ca: await readFile(caFile) })
-  systemContext ??= createSecureContext({ ca: [...trustedCertificates()] })
-  return systemContext
+  return trustedContext()
 }

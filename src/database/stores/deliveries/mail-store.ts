@@ -73,7 +73,7 @@ export class PostgresMailStore extends PostgresQueueStore<MailDelivery> implemen
     return row
   }
 
-  /** Returns the users of the last `seconds` for whom the identity provider sent no trusted address, sorted by name. */
+  /** Returns the users of the last `seconds` without a trusted address from the identity provider, sorted by name. */
   async usersWithoutAddress(seconds: number): Promise<readonly string[]> {
     const rows = await this.database.query<{ name: string }>(
       `select user_name as name from atelier.openid_users

@@ -12,7 +12,7 @@ const TRIES = 5
 const SLOW_MS = 20
 
 /** How to fix connection errors, by the codes of sockets and Postgres (appendix A of its manual). */
-const MENDS: readonly (readonly [codes: RegExp, mend: string])[] = [
+const ADVICE: readonly (readonly [codes: RegExp, advice: string])[] = [
   [
     /^ECONNREFUSED|^57P/,
     'Start Postgres, and make it listen on an address that this server can reach (listen_addresses).',
@@ -57,8 +57,8 @@ export const database: Check = {
       )
       const servers = db.servers.length === 0 ? '' : ` (${describeStates(db.servers)})`
       const says = `Postgres ${row?.version ?? ''} answers in ${ms.toFixed(1)} ms${servers}`
-      const mend = await mendOfServers(db.servers)
-      if (mend !== undefined) return warning(`${says}.`, mend)
+      const advice = await adviceForServers(db.servers)
+      if (advice !== undefined) return warning(`${says}.`, advice)
       if (ms < SLOW_MS) return ok(`${says}.`)
       return warning(
         `${says}, which slows down every page.`,
@@ -79,23 +79,25 @@ async function findingOf(error: unknown) {
     )
   }
   const cause = error instanceof Error && error.cause !== undefined ? error.cause : error
-  const mend =
-    cause instanceof NoPrimary ? ((await mendOfServers(cause.states)) ?? PROMOTE) : mendOf(cause)
-  return failed(`Cannot connect to the database (${describeError(cause)}).`, mend)
+  const advice =
+    cause instanceof NoPrimary
+      ? ((await adviceForServers(cause.states)) ?? PROMOTE)
+      : adviceFor(cause)
+  return failed(`Cannot connect to the database (${describeError(cause)}).`, advice)
 }
 
-function mendOf(error: unknown): string {
+function adviceFor(error: unknown): string {
   const code = systemCode(error) ?? (/timeout/.test(describeError(error)) ? 'ETIMEDOUT' : '')
-  return MENDS.find(([codes]) => codes.test(code))?.[1] ?? OTHERWISE
+  return ADVICE.find(([codes]) => codes.test(code))?.[1] ?? OTHERWISE
 }
 
 /** Returns how to fix what endangers a failover: a second writable server, or one that this server cannot use. */
-async function mendOfServers(states: readonly ServerState[]): Promise<string | undefined> {
+async function adviceForServers(states: readonly ServerState[]): Promise<string | undefined> {
   const outdated = states.find(({ role }) => role === 'outdated')
   if (outdated) return `Stop Postgres on ${outdated.server.name}, and rebuild it as a standby.`
   const away = states.find(({ role }) => role === 'away')
   return (
     away &&
-    `For ${away.server.name}: ${(await urlProblem(away.error, away.server.config)) ?? mendOf(away.error)}`
+    `For ${away.server.name}: ${(await urlProblem(away.error, away.server.config)) ?? adviceFor(away.error)}`
   )
 }

@@ -6,7 +6,7 @@ import { addressOf } from '../../../deliveries/mail/addresses.ts'
 import { formatCount } from '../../../system/formats/format-count.ts'
 import { type Check, type Finding, ok, skipped, warning } from '../check.ts'
 
-/** Finds users for whom the identity provider sends no address that Atelier trusts. */
+/** Finds users without a trusted address from the identity provider. */
 export const mailAddresses: Check = {
   name: 'mail-addresses',
   area: 'users',

@@ -36,6 +36,6 @@ export const mail: Check = {
 function trialRecipients({ mail }: Pick<Config, 'mail'>): readonly string[] {
   const { from = '', domain, reader_domains } = mail
   const ownDomain = from.slice(from.indexOf('@') + 1).toLowerCase()
-  const domains = [domain ?? ownDomain, ...reader_domains].map((each) => each.toLowerCase())
-  return [...new Set(domains)].map((each) => (each === ownDomain ? from : `postmaster@${each}`))
+  const domains = [domain ?? ownDomain, ...reader_domains].map((name) => name.toLowerCase())
+  return [...new Set(domains)].map((name) => (name === ownDomain ? from : `postmaster@${name}`))
 }
