@@ -20,6 +20,7 @@ export function dataPaths(config: Config): {
   readonly audit: string
   readonly clusterKey: string
   readonly ides: string
+  readonly images: string
   /** The file with the id of this data directory. */
   readonly installation: string
   /** The directory for job output. `launcherScratch` is where the Launcher runs jobs. */
@@ -38,6 +39,7 @@ export function dataPaths(config: Config): {
     audit: join(directory, 'audit'),
     clusterKey: config.cluster.key_file ?? join(directory, 'cluster.key'),
     ides: config.ides.directory ?? join(directory, 'ides'),
+    images: config.images.directory ?? join(directory, 'images'),
     installation: join(directory, 'installation'),
     jobOutput: config.jobs.directory ?? join(directory, 'job-output'),
     launcherKey: config.launcher.key_file ?? join(directory, 'launcher', 'launcher.key'),

@@ -164,6 +164,19 @@ function gpuFlags(config: Config, name: string): readonly string[] {
   return cluster === undefined ? [] : [`--gpus=${cluster === name ? 'assign' : 'deny'}`]
 }
 
+function imageFlags(config: Config): readonly string[] {
+  const { images, ides } = dataPaths(config)
+  const binds = [
+    ...config.images.binds,
+    ...(config.teams.directory ? [config.teams.directory] : []),
+  ]
+  return [
+    `--images-directory=${images}`,
+    `--ides-directory=${ides}`,
+    ...binds.map((path) => `--image-bind=${path}`),
+  ]
+}
+
 function clusterOptions(
   name: string,
   keys: ClusterKeys,
@@ -217,6 +230,7 @@ function clusterOptions(
           ...accountFlags,
           ...local.after,
           ...gpuFlags(config, name),
+          ...(host.root ? imageFlags(config) : []),
           ...args,
         ],
       },

@@ -15,6 +15,7 @@ import {
 import { credentialsTable, issuerTable, usesSource } from './tables/credentials-table.ts'
 import { disksTable } from './tables/disks-table.ts'
 import { idesTable, pythonTable, rTable } from './tables/ide-tables.ts'
+import { imagesTable } from './tables/images-table.ts'
 import { ABSOLUTE_PATH, absolutePath, KEY_FACTS, perMinute } from './key-facts.ts'
 import { jobsTable } from './tables/jobs-table.ts'
 import { launcherTable } from './tables/launcher-table.ts'
@@ -66,6 +67,7 @@ const tables = z.strictObject({
   launcher: launcherTable,
   ides: idesTable,
   apps: appsTable,
+  images: imagesTable,
   python: pythonTable,
   r: rTable,
   sessions: sessionsTable,

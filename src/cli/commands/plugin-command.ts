@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { Command, Option } from 'commander'
+import { installationOf } from '../../launcher/service/job.ts'
 import type { CliContext } from '../context.ts'
 import { describe } from '../describe.ts'
 import { gridEnginePlugin } from '../plugins/grid-engine-plugin.ts'
@@ -33,6 +34,12 @@ export function pluginCommand(context: CliContext): Command {
         .default('share'),
     )
     .option('--nvidia-smi <program>', 'the program that lists and measures GPUs', 'nvidia-smi')
+    .option(
+      '--images-directory <directory>',
+      'the directory of the unpacked images, if jobs may use them',
+    )
+    .option('--image-bind <paths...>', 'more paths of this server that jobs in images see')
+    .option('--ides-directory <directory>', 'the directory of the IDEs, which jobs in images see')
     .action((options: PluginOptions) => runPlugin(context, options))
   const slurm = describe(withPluginFlags(new Command('slurm')), {
     summary: 'run the plugin for jobs on a Slurm cluster',
@@ -67,10 +74,20 @@ interface PluginOptions extends PluginFlags, LoginFlags {
   readonly unitCgroupFile?: string
   readonly gpus: 'share' | 'assign' | 'deny'
   readonly nvidiaSmi: string
+  readonly imagesDirectory?: string
+  readonly imageBind?: readonly string[]
+  readonly idesDirectory?: string
 }
 
 async function runPlugin(context: CliContext, options: PluginOptions): Promise<void> {
   const { runLocalPlugin } = await import('../../launcher/plugins/local/plugin.ts')
+  const { imagesDirectory: directory, imageBind: binds = [], idesDirectory } = options
+  const programs = [
+    context.execPath,
+    installationOf(context.script),
+    ...(idesDirectory ? [idesDirectory] : []),
+  ]
+  const path = context.environment['PATH']
   await runLocalPlugin({
     ...pluginDeps(context, 'local', options),
     scratchPath: options.scratchPath,
@@ -78,6 +95,7 @@ async function runPlugin(context: CliContext, options: PluginOptions): Promise<v
     unitCgroupFile: options.unitCgroupFile,
     gpus: options.gpus,
     nvidiaSmi: options.nvidiaSmi,
+    images: directory === undefined ? undefined : { directory, binds, programs, path },
     login: toLogin(options, context.execPath),
   })
 }

@@ -21,6 +21,8 @@ import { LocalAccounts } from '../../launcher/service/accounts/local-accounts.ts
 import { idRange } from '../../system/accounts/id-range.ts'
 import { readTcpTables } from '../../launcher/plugins/kit/processes.ts'
 import { readListeners } from '../../launcher/plugins/kit/served-ports.ts'
+import { ImageCache } from '../../launcher/service/images/image-cache.ts'
+import { ImageTools } from '../../launcher/service/images/image-tools.ts'
 import { FirewallTable } from '../../launcher/service/private-ports/firewall-table.ts'
 import { LauncherService } from '../../launcher/service/service.ts'
 import { SignIn } from '../../launcher/service/sign-in.ts'
@@ -63,6 +65,7 @@ export async function runLauncher(context: CliContext, run: LauncherRun): Promis
     throttle: new SignInThrottle({ now: () => performance.now() }),
     log,
   })
+  const images = imageCache(context, run)
   const launcher = new LauncherService({
     socket: launcherSocket,
     keyFile: launcherKey,
@@ -81,6 +84,7 @@ export async function runLauncher(context: CliContext, run: LauncherRun): Promis
     signIn,
     accountProgram: new AccountProgram({ path: () => live.config.launcher.account_program, log }),
     accounts: context.account.root ? localAccounts(config) : undefined,
+    images,
     teams: {
       program: [context.execPath, context.script, 'launcher', '--team-folder'],
       directory: config.teams.directory,
@@ -95,7 +99,14 @@ export async function runLauncher(context: CliContext, run: LauncherRun): Promis
   await ended(signal)
   systemd.stopping()
   signIn.stop()
+  images?.stop()
   await launcher.stop()
+}
+
+function imageCache({ account, environment }: CliContext, { live, log }: LauncherRun) {
+  if (!account.root || clustersOfType(live.config, 'local').length === 0) return undefined
+  const tools = new ImageTools({ environment, authFile: () => live.config.images.auth_file })
+  return new ImageCache({ directory: dataPaths(live.config).images, tools, log })
 }
 
 function localAccounts(config: Config): LocalAccounts | undefined {

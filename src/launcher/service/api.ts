@@ -7,6 +7,8 @@ import type { Log } from '../../log.ts'
 import type { AccountProgram } from './accounts/account-program.ts'
 import { accountRoutes } from './accounts/account-routes.ts'
 import type { ServerAccounts } from './accounts/assignment.ts'
+import type { ServerImages } from './images/image-protocol.ts'
+import { imageRoutes } from './images/image-routes.ts'
 import { milliseconds } from './job.ts'
 import { jobRoutes, type RouteDeps, sendLines, userOf } from './job-routes.ts'
 import { loadBalancerNode, time } from './job-schemas.ts'
@@ -52,6 +54,7 @@ const newUser = z.object({
 
 interface LauncherApiDeps extends Omit<RouteDeps, 'router'>, SignInRouteDeps {
   readonly accounts?: ServerAccounts | undefined
+  readonly images?: ServerImages | undefined
   readonly teams?: TeamFolderDeps | undefined
 }
 
@@ -60,6 +63,7 @@ export function launcherApi({
   signIn,
   accountProgram,
   accounts,
+  images,
   teams,
   ...more
 }: LauncherApiDeps): Koa {
@@ -67,6 +71,7 @@ export function launcherApi({
   const parts = { router, ...more }
   signInRoutes(router, { signIn, accountProgram })
   accountRoutes(router, accounts)
+  imageRoutes(router, images, more.log)
   clusterRoutes(parts)
   jobStreamRoutes(parts)
   jobRoutes(parts)

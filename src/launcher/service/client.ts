@@ -37,6 +37,8 @@ import type { OutputType } from './protocol.ts'
 import { type TeamOrder, type TeamReport, teamReport } from './team-folders.ts'
 import { accountClient } from './accounts/account-routes.ts'
 import type { ServerAccounts } from './accounts/assignment.ts'
+import type { ServerImages } from './images/image-protocol.ts'
+import { imageClient } from './images/image-routes.ts'
 
 /** The address of the Launcher or a connection to it, and the user of the requests (default: `*`). */
 type LauncherClientOptions = {
@@ -89,6 +91,10 @@ export class LauncherClient implements Launcher, LauncherClusters {
 
   get accounts(): ServerAccounts {
     return accountClient(this.#http)
+  }
+
+  get images(): ServerImages {
+    return imageClient(this.#http)
   }
 
   async createAccount(body: NewUser): Promise<void> {

@@ -17,6 +17,7 @@ import type { AccountProgram } from './accounts/account-program.ts'
 import type { ServerAccounts } from './accounts/assignment.ts'
 import { launcherApi } from './api.ts'
 import type { ClusterOptions } from './cluster.ts'
+import type { ServerImages } from './images/image-protocol.ts'
 import { LauncherJobs } from './launcher-jobs.ts'
 import type { PrivatePortsOptions } from './private-ports/private-ports.ts'
 import type { SignIn } from './sign-in.ts'
@@ -40,6 +41,7 @@ type LauncherServiceOptions = {
   readonly signIn?: Pick<SignIn, 'authenticate' | 'answerPrompt'> | undefined
   readonly accountProgram?: Pick<AccountProgram, 'create'> | undefined
   readonly accounts?: ServerAccounts | undefined
+  readonly images?: ServerImages | undefined
   readonly teams?: TeamFolderDeps | undefined
   /** Identifies the Launcher in the jobs that it submits. */
   readonly instanceId?: string | undefined
@@ -69,7 +71,7 @@ export class LauncherService {
    * key is invalid, or a required plugin cannot start.
    */
   async start(): Promise<void> {
-    const { socket, keyFile, nodeAccount, signIn, accountProgram, accounts, teams, log } =
+    const { socket, keyFile, nodeAccount, signIn, accountProgram, accounts, images, teams, log } =
       this.#options
     ownDirectory(dirname(socket), nodeAccount?.gid)
     const gate = new Gate({
@@ -83,6 +85,7 @@ export class LauncherService {
       signIn,
       accountProgram,
       accounts,
+      images,
       teams,
       log,
     }).callback()

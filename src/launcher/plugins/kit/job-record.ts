@@ -63,6 +63,8 @@ export const jobRecord = z.object({
   /** Whether a client has requested SIGKILL, which explains an end without an exit code. */
   killRequested: z.boolean(),
   statusCode: z.string().nullish(),
+  /** The name of the image in which a job of the local plugin runs. */
+  image: z.string().optional(),
   /** The processor time of a job that has ended, if a cgroup has counted it. */
   cpuSeconds: z.number().optional(),
   /** When the plugin noticed the last change, in ms since 1970. After an outage, that is long after `lastUpdateTime`. */
@@ -183,8 +185,8 @@ export interface Ending {
 
 /** The exit code after SIGKILL. */
 const KILLED = 128 + constants.signals.SIGKILL
-/** The exit codes if the command could not start: refused, or too slow. */
-const NOT_STARTED = [126, 128 + constants.signals.SIGALRM]
+/** The exit codes if the command could not start: an error of the OCI runtime, refused, or too slow. */
+const NOT_STARTED = [1, 126, 128 + constants.signals.SIGALRM]
 
 const RESTARTED = 'The server restarted while the job was running.'
 

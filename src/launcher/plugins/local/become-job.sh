@@ -6,6 +6,7 @@
 #
 # Descriptor 3 takes the reason why the job cannot start, unless the disk is full. job-command.ts sets the numbered variables.
 . ../kit/start/start.sh
+. ./images/image-variables.sh
 
 each() {
   eval "ATELIER_TOTAL=\${$2COUNT:-0}"
@@ -16,11 +17,12 @@ each() {
   done
 }
 take() { eval "export \"\$$1\""; }
-atelier_variables() { each take ATELIER_ENV_; }
+atelier_variables() { atelier_prefer_image; each take ATELIER_ENV_; }
 
 unset ATELIER_BECOME_JOB ATELIER_HOME
 each take ATELIER_LOGIN_
 each unset ATELIER_LOGIN_
+if [ -n "${ATELIER_IMAGE:-}" ]; then atelier_take_image_variables; fi
 atelier_variables
 case "$1/" in
   "$HOME"/*)
@@ -39,6 +41,7 @@ atelier_start "$1"
 # The account creates the folder itself, because PAM may have given it another /tmp.
 if [ -z "${TMPDIR:-}" ] && mkdir -m 700 -- "$GIVEN_TEMPORARY" 2>/dev/null; then export TMPDIR="$GIVEN_TEMPORARY"; fi
 each unset ATELIER_ENV_
-unset ATELIER_LOGIN_COUNT ATELIER_ENV_COUNT ATELIER_TOTAL ATELIER_INDEX
+each unset ATELIER_IMAGE_ENV_
+unset ATELIER_LOGIN_COUNT ATELIER_ENV_COUNT ATELIER_IMAGE_ENV_COUNT ATELIER_TOTAL ATELIER_INDEX
 shift 2
 exec "$@"

@@ -4,6 +4,8 @@ import type { Account } from '../../../system/accounts/accounts.ts'
 import { LOGIN_VARIABLE } from '../../../system/pam/job-login.ts'
 import { programText, withValues } from '../../../system/program-text.ts'
 import { invalidVariable, startValues, variableEntry } from '../kit/start/start-script.ts'
+import type { JobImage } from './images/job-image.ts'
+import { HOST_ROOT, runtimeConfig } from './images/runtime-config.ts'
 import { type DrainKind, drainWords } from './output-drain.ts'
 
 /** A program with its arguments and its complete environment. */
@@ -68,13 +70,28 @@ export function jobCommand(job: {
   readonly oomScore?: number
   /** Default `plain`. */
   readonly drain?: DrainKind
-}): Command {
-  const { directory, account, become, login, workingDirectory, command } = job
+  /** The image in which it runs, with the paths that only this job sees. It needs `become`. */
+  readonly image?: JobImage | undefined
+}): Command & { readonly runtimeConfig?: object } {
+  const { directory, account, become, login, workingDirectory, command, image } = job
   const { umask, homeMarker, pam } = login
   const confine = ['/bin/sh', fileURLToPath(new URL('confine-job.sh', import.meta.url))]
   const drain = drainWords(job.drain ?? 'plain', account)
-  const place = [workingDirectory, homeMarker ?? '']
+  const script = `eval "$${SCRIPT_VARIABLE}"`
+  // An image may not show the folder of the marker.
+  const marker = image && homeMarker ? HOST_ROOT + homeMarker : (homeMarker ?? '')
+  const args = ['job', workingDirectory, marker, command.exe, ...command.args]
+  const hasGroups = pam !== undefined
+  const onServer = [
+    ...(become ? asAccount(account, hasGroups) : []),
+    ...drain.asAccount,
+    '/bin/sh',
+    '-c',
+    script,
+    ...args,
+  ]
   return {
+    ...(image && { runtimeConfig: runtimeConfig({ ...image, directory, account, script, args }) }),
     exe: '/bin/sh',
     args: [
       fileURLToPath(new URL('start-job.sh', import.meta.url)),
@@ -82,15 +99,7 @@ export function jobCommand(job: {
       ...drain.asLauncher,
       ...(become && pam ? [...pam.program, 'open', pam.service, account.name] : []),
       ...confine,
-      ...(become ? asAccount(account, pam !== undefined) : []),
-      ...drain.asAccount,
-      '/bin/sh',
-      '-c',
-      `eval "$${SCRIPT_VARIABLE}"`,
-      'job',
-      ...place,
-      command.exe,
-      ...command.args,
+      ...(image ? [...drain.asAccount, ...intoImage(image, account, hasGroups)] : onServer),
     ],
     environment: {
       PATH: DEFAULT_PATH,
@@ -99,12 +108,19 @@ export function jobCommand(job: {
       [SCRIPT_VARIABLE]: withValues(BECOME_JOB, {
         GIVEN_CHECK_HOME: CHECK_HOME,
         GIVEN_TEMPORARY: job.temporary ?? '',
-        ...startValues({ umask }),
+        ...startValues({ umask, keepsPath: image !== undefined }),
       }),
       ...numbered(LOGIN_VARIABLE, loginEnvironment(account)),
       ...numbered(ENTRY_VARIABLE, command.environment),
+      ...(image && { ATELIER_IMAGE: image.name, ...numbered(IMAGE_VARIABLE, image.variables) }),
     },
   }
+}
+
+function intoImage({ folder, runtime }: JobImage, { name }: Account, hasGroups: boolean): string[] {
+  const script = fileURLToPath(new URL('images/enter-image.sh', import.meta.url))
+  const words = [folder, runtime, name, hasGroups ? 'keep' : 'look-up']
+  return ['unshare', '--mount', '--propagation=slave', '/bin/sh', script, ...words]
 }
 
 /** A PAM session already has the groups of its account, with those that PAM has added. */
@@ -125,8 +141,8 @@ function numbered(
 }
 
 function environmentEntry([name, value]: [string, string]): string {
-  const isOurs = name.startsWith(ENTRY_VARIABLE) || name.startsWith(LOGIN_VARIABLE)
-  if (isOurs) throw invalidVariable(name)
+  const prefixes = [ENTRY_VARIABLE, LOGIN_VARIABLE, IMAGE_VARIABLE]
+  if (prefixes.some((prefix) => name.startsWith(prefix))) throw invalidVariable(name)
   return variableEntry(name, value)
 }
 
@@ -135,6 +151,9 @@ function environmentEntry([name, value]: [string, string]): string {
  * environment.
  */
 const ENTRY_VARIABLE = 'ATELIER_ENV_'
+
+/** The prefix of the variables with the environment of the job's image. */
+const IMAGE_VARIABLE = 'ATELIER_IMAGE_ENV_'
 
 /** The variable that contains become-job.sh. As an argument, it would fill process lists while the job runs. */
 const SCRIPT_VARIABLE = 'ATELIER_BECOME_JOB'

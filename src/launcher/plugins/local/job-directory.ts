@@ -55,6 +55,8 @@ const LIMITS = 'limits'
 /** The UUIDs of the job's GPUs, one per line, after a line with CONFINED or with another word. */
 const GPUS = 'gpus'
 const CONFINED = 'confined'
+/** What the OCI runtime reads for a job in an image. */
+const RUNTIME_CONFIG = 'config.json'
 /** The file for the reason why a job cannot start. */
 const TROUBLE = 'trouble'
 /** Enough for any reason. The account can write to this file for a moment, so its size is not trusted. */
@@ -160,6 +162,10 @@ export class JobDirectory {
   join(unitCgroups: readonly string[], stoppingFile?: string): void {
     if (stoppingFile !== undefined) symlinkSync(stoppingFile, join(this.path, UNIT_STOPPING))
     if (unitCgroups.length > 0) this.#write(UNIT_CGROUPS, unitCgroups.join('\n'))
+  }
+
+  configureRuntime(config: object): void {
+    this.#write(RUNTIME_CONFIG, JSON.stringify(config))
   }
 
   track(folder: string | undefined): void {

@@ -6,6 +6,7 @@ import { withoutGpus } from '../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import { keptOutput, type SubmittedJob } from '../../service/plugin-requests.ts'
 import type { GpuAssignments } from './gpus/assignments.ts'
+import { findJobImage, type ImageSettings } from './images/job-image.ts'
 import type { JobCgroups } from './job-cgroups.ts'
 import { jobCommand, jobEnvironment } from './job-command.ts'
 import { submittedProgram } from '../kit/submitted-program.ts'
@@ -43,6 +44,8 @@ export interface JobStartDeps {
   readonly unit?: UnitCgroups
   /** Without it, jobs share all GPUs. */
   readonly gpus?: GpuAssignments | undefined
+  /** Without it, jobs cannot run in images. Only root can run them. */
+  readonly images?: ImageSettings | undefined
   readonly log: Log
 }
 
@@ -62,16 +65,18 @@ export class JobSubmission {
 
   /** Starts a job. If that fails, it removes everything and throws a PluginError with a message for the user. */
   async submit(submitted: SubmittedJob): Promise<LocalJob> {
-    const { scratchPath, ownUid, accounts, directories, tracking, unit, gpus } = this.#deps
+    const { scratchPath, ownUid, accounts, directories, tracking, unit, gpus, images } = this.#deps
     const account = await accounts.find(submitted.user)
-    refuseUnsupported(submitted)
+    const { container } = submitted
+    refuseUnsupported({ ...submitted, container: images ? undefined : container })
+    const image = images && container ? await findJobImage(container.image, images) : undefined
     const program = submittedProgram(submitted)
     const { resourceLimits } = submitted
     const limits = readLimits(gpus ? withoutGpus(resourceLimits) : resourceLimits)
     await gpus?.checkCards(resourceLimits)
     const chosen = gpus?.choose(resourceLimits) ?? []
     const id = newId()
-    const record = newRecord(id, submitted, account)
+    const record = { ...newRecord(id, submitted, account), ...(image && { image: image.name }) }
     const owner = ownUid === 0 ? account : null
     const score = oomScore(submitted.tags)
     const command = (enforcement: Enforcement) =>
@@ -83,6 +88,7 @@ export class JobSubmission {
         workingDirectory: submitted.workingDirectory || account.home,
         oomScore: score,
         temporary: temporaryFolder(id),
+        image: image && { ...image, paths: [...image.paths, account.home, directories.path(id)] },
         // The output of sessions is only read if something fails.
         drain: drainKind({ needsOrder: keptOutput(submitted.tags) > 0 }),
         command: {
@@ -108,8 +114,10 @@ export class JobSubmission {
       directory.track(tracking.create(id))
       gpus?.give(id, chosen, directory)
       const statusMessage = unenforcedMessage(enforcement.remaining)
+      const { runtimeConfig, ...start } = command(enforcement)
+      if (runtimeConfig) directory.configureRuntime(runtimeConfig)
       const job = this.#deps.add(directory, { ...record, statusMessage })
-      await job.start(command(enforcement))
+      await job.start(start)
       return job
     } catch (error) {
       await this.#undo(id, directory)

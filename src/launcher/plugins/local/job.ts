@@ -30,6 +30,7 @@ import {
   suspend,
   sweep,
 } from '../kit/processes.ts'
+import { RUNTIME } from './images/job-image.ts'
 import { OutputFile } from './job-files.ts'
 import { OrderMarks } from './order-marks.ts'
 import { finishDrain } from './output-drain.ts'
@@ -159,7 +160,7 @@ export class LocalJob {
         this.#allow(isAlive, operation)
         this.#record = { ...this.#record, statusCode: INTERRUPTED_CODE }
         this.#save()
-        return signalAll(this.#processFinder(), ['SIGTERM', 'SIGCONT'])
+        return this.#terminate()
       case 'kill':
         this.#allow(isAlive, operation)
         this.#record = { ...this.#record, killRequested: true }
@@ -321,6 +322,16 @@ export class LocalJob {
       ...(cpuSeconds !== undefined && { cpuSeconds }),
     })
     this.#deps.confinement.remove()
+  }
+
+  /** Asks each process to end. The OCI runtime is left out, because it would forward the signal as a second one. */
+  async #terminate(): Promise<void> {
+    const find = this.#processFinder()
+    if (this.#record.image === undefined) return signalAll(find, ['SIGTERM', 'SIGCONT'])
+    const isRuntime = ({ parent, command }: Process) =>
+      parent === this.#leader()?.pid && command === RUNTIME
+    await signalAll(() => find().filter((process) => !isRuntime(process)), ['SIGTERM'])
+    await signalAll(find, ['SIGCONT'])
   }
 
   async #sweep(first: 'SIGTERM' | 'SIGKILL'): Promise<void> {

@@ -10,6 +10,7 @@ import { GpuAssignments } from './gpus/assignments.ts'
 import { DeviceCgroups } from './gpus/device-cgroups.ts'
 import { GpuWatch } from './gpus/gpu-watch.ts'
 import { NvidiaSmi } from './gpus/nvidia-smi.ts'
+import type { ImageSettings } from './images/job-image.ts'
 import { type Login, PLAIN_LOGIN } from './job-command.ts'
 import { JobCgroups } from './job-cgroups.ts'
 import { type JobDetails, LIMIT_TYPES, requireRunning } from '../kit/job-record.ts'
@@ -44,6 +45,8 @@ export interface LocalPluginOptions extends ServerOptions {
   readonly gpus?: 'share' | 'assign' | 'deny' | undefined
   /** The program that lists and measures GPUs. */
   readonly nvidiaSmi?: string | undefined
+  /** Without it, or without root, jobs cannot run in images. */
+  readonly images?: ImageSettings | undefined
   /** The plugin's own configuration file, read at the start and on request of the Launcher. */
   readonly configFile?: string | undefined
 }
@@ -129,6 +132,7 @@ function localJobs(
     unit: new UnitCgroups({ file: unit, log }),
     sessions: new PamSessions({ login: options.login ?? PLAIN_LOGIN, log }),
     gpus,
+    images: ownUid === 0 ? options.images : undefined,
     expiryMs,
     log,
   })
