@@ -20,7 +20,7 @@ find_remembered() {
   environment=$(remembered_lines | while IFS='	' read -r known other; do
     if [ "$known" = "$1" ]; then printf %s "$other"; fi
   done)
-  [ -n "$environment" ] && [ -x "$environment/bin/python" ]
+  [ -n "$environment" ] && has_python
 }
 
 # Notes the environment $2 for the folder $1. If $2 is empty, the folder forgets its environment.

@@ -50,7 +50,7 @@ function userExtensionsPlugin(apputils, { NotebookActions }, widgets) {
         wayIn.remove()
         showIgnored(apputils, widgets)
         showMessages(apputils, widgets, {
-          summary: 'Some of your Python environments need a rebuild.',
+          summary: 'Some of your Python environments do not work here.',
           title: 'Python environments',
           messages: brokenEnvironments,
         })

@@ -62,7 +62,7 @@ use_container_python() {
     ATELIER_SITE_PYTHON=${ATELIER_SITE_PYTHON:-$jupyter_build/kernel}
     export ATELIER_MIRRORED_BUILD="$jupyter_build"
   fi
-  export ATELIER_SITE_PYTHON
+  export ATELIER_SITE_PYTHON ATELIER_IN_CONTAINER=yes
   unset ATELIER_HOST_ROOT
 }
 

@@ -14,7 +14,10 @@ passed_over=
 # The nearest project whose environment the search has left out because the user does not trust it.
 untrusted=
 
-has_python() { [ -x "$environment/bin/python" ]; }
+# In an image, the link of an environment that was made elsewhere may lead to another version of Python (lost-python.sh).
+has_python() {
+  [ -x "$environment/bin/python" ] && { [ -z "${ATELIER_IN_CONTAINER:-}" ] || ! (has_lost_python "$environment"); }
+}
 
 # Sets `environment` to $1, and returns whether the project in `at` can use it. In a shared folder, it may be a trap.
 is_own_environment() {

@@ -23,9 +23,21 @@ has_lost_python() {
   esac
 }
 
+is_in_container() { [ -n "${ATELIER_IN_CONTAINER:-}" ]; }
+
+# Returns whether $1 is an environment that this image should use but cannot, and sets `offer`. A rebuild would break it elsewhere.
+is_for_other_system() {
+  { [ "$1" = "$environment" ] || [ "$1" = "$passed_over" ]; } && [ -O "$1" ] && has_lost_python "$1" || return 1
+  offer="The Python environment $1 is not used, because it needs Python 3.$minor in $made_in, which this image lacks. Work without the image, or create the environment again inside it."
+}
+
 # Returns whether the user's environment $1 needs a rebuild, and sets `offer` to the message about that.
 needs_rebuild() {
-  # A container image or a cluster's module has another Python on purpose.
+  if is_in_container; then
+    is_for_other_system "$1"
+    return
+  fi
+  # A cluster's module has another Python on purpose.
   [ -z "${ATELIER_SITE_PYTHON:-}" ] && [ -O "$1" ] || return 1
   if [ -f "$1/bin/python" ] && [ ! -x "$1/bin/python" ]; then
     offer="The Python environment $1 does not work, because its Python may not run. If your home is mounted with noexec, create the environment from a Python of the server, and without --copies."
@@ -53,6 +65,11 @@ report_lost_pythons() {
       if needs_rebuild "$place"; then printf '%s\n' "$offer" && tell "$offer"; fi
     done >"$1" &
   )
+}
+
+# Adds the message $1 to those of report_lost_pythons, unless it is among them.
+report_once() {
+  grep -qxF -- "$1" "$ATELIER_DIRECTORY/broken-environments" 2>/dev/null || printf '%s\n' "$1" >>"$ATELIER_DIRECTORY/broken-environments"
 }
 
 # Reports the environment that a job uses or should use, if it needs a rebuild.

@@ -4,8 +4,9 @@
 # shellcheck disable=SC2154
 make_r_library() {
   root=$(R RHOME) && version=$(sed -n 's/^Version: //p' "$root/library/base/DESCRIPTION") || return 0
-  for library in "$home"/R/*-library/"${version%.*}"; do
-    if [ -d "$library" ]; then return 0; fi
+  if [ -n "${ATELIER_IMAGE:-}" ]; then set -- "${R_LIBS_USER%/*}"; else set -- "$home"/R/*-library; fi
+  for library; do
+    if [ -d "$library/${version%.*}" ]; then return 0; fi
   done
   nice -n 19 R --vanilla --slave -e 'dir.create(strsplit(Sys.getenv("R_LIBS_USER"), ":")[[1]][1], recursive = TRUE)'
 }
