@@ -5,6 +5,7 @@ export const TABLE_COMMENTS: Readonly<Record<string, Readonly<Record<string, str
       'The only row identifies the cluster that uses this database. A node with another key or protocol may not join.',
     nodes:
       'A row is a node with its address, health and lease. The node renews the lease every few seconds.',
+    images: 'A row is a digest that the name of a container image stands for, or has stood for.',
     notices: 'A row is a message of an administrator to all users.',
     migrations: 'A row is a file of src/database/migrations/ that has been applied.',
   },

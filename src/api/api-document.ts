@@ -22,8 +22,8 @@ const TAGS = [
   ['Activity', 'Events, history, notices and the audit log.', 'events history notices audit'],
   [
     'Administration',
-    'Users, nodes, Launcher, dashboard and usage.',
-    'users nodes launcher dashboard usage',
+    'Users, nodes, Launcher, images, dashboard and usage.',
+    'users nodes launcher images dashboard usage',
   ],
   ['Document', 'This document.', 'openapi.json'],
 ] as const

@@ -10,6 +10,7 @@ import { credentialCommand } from './commands/credential-command.ts'
 import { secretCommand } from './commands/secret-command.ts'
 import { doctorCommand } from './commands/doctor-command.ts'
 import { ideCommand } from './commands/ide-command.ts'
+import { imageCommand } from './commands/image-command.ts'
 import { jobCommand } from './commands/job-command.ts'
 import { launcherCommand } from './commands/launcher-command.ts'
 import { nginxCommand } from './commands/nginx-command.ts'
@@ -95,6 +96,7 @@ export function atelierProgram(context: CliContext): Command {
     own(nodeCommand(context)),
     userCommand(context),
     usageCommand(context),
+    imageCommand(context),
     noticeCommand(context),
     auditCommand(context),
     metricsCommand(context),

@@ -4,6 +4,7 @@ import { PERSONAL_TABLES } from './stores/users/personal-tables.ts'
 /** The rule of each table. Tables that name users declare theirs in `PERSONAL_TABLES`. A test fails if a table has none. */
 export const RESTORE_RULES: Readonly<Record<string, RestoreRule>> = {
   cluster: { step: 'keepKey' },
+  images: { harmless: 'The nodes fetch the images that it names.' },
   job_texts: { harmless: 'A text runs only with its job.' },
   migrations: { harmless: 'It describes the schema.' },
   nodes: { step: 'drainNodes' },

@@ -9,9 +9,11 @@ export function heldJob({ node, state, stateAt }: WorkbenchJob): PlacedWork {
 }
 
 /** Returns what a job asks of placement. */
-export function jobPlacementRequest(job: Pick<WorkbenchJob, 'id' | 'user'> & GpuRequest) {
-  const { id, user, cluster, options } = job
-  return { user, seed: id, work: { cluster, options }, mayWait: true }
+export function jobPlacementRequest(
+  job: Pick<WorkbenchJob, 'id' | 'user' | 'imageDigest'> & GpuRequest,
+) {
+  const { id, user, cluster, options, imageDigest } = job
+  return { user, seed: id, work: { cluster, options, imageDigest }, mayWait: true }
 }
 
 /** Returns the sessions and unfinished jobs that have GPUs or wait for them. A job that waits for its user's limit claims none. */

@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { customAlphabet } from 'nanoid'
 import type { Origin } from '../audit/audit-event.ts'
 import { AtelierError } from '../errors.ts'
+import type { SiteImages } from '../images/site-images.ts'
 import type { Grants } from '../sessions/grants.ts'
 import type { Placement } from '../sessions/placement.ts'
 import { checkWebhook } from '../deliveries/webhooks/webhook-url.ts'
@@ -40,6 +41,7 @@ interface JobsDeps {
   readonly store: JobStore
   readonly unfinished: RunningJobs
   readonly grants: Pick<Grants, 'grantJob'>
+  readonly images: Pick<SiteImages, 'choose'>
   readonly placement: Pick<Placement, 'place'>
   /** Returns the commands that are currently allowed. */
   readonly commands: () => AllowedCommands
@@ -112,7 +114,8 @@ export class Jobs {
     if (schedule === null) await this.#deps.checkNotify(user, request)
     const ofScript = await this.#deps.scripts.take(request, by, wish.text)
     const job = { ...request, ...granted, ...ofScript, id: newId(), session, schedule, tick }
-    return { job: { ...job, origin }, maxUnfinished }
+    const imageDigest = await this.#deps.images.choose({ ...job, imageDigest: wish.imageDigest })
+    return { job: { ...job, ...(imageDigest && { imageDigest }), origin }, maxUnfinished }
   }
 
   /** Returns what the `#SBATCH` lines of a request's script would do; undefined if it has none. Throws like `prepare`. */
@@ -164,15 +167,21 @@ export class Jobs {
     throw new AtelierError('VERSION_CONFLICT', 'The job keeps changing. Try again.')
   }
 
-  /** Submits a new job with the same request. Throws like `getJob` and `submitJob`. */
+  /** Submits a new job with the same request. With `sameImage`, it keeps the digest. Throws like `getJob` and `submitJob`. */
   async runAgain(
     user: string,
     id: string,
     once?: Idempotency,
-    from?: JobSource,
+    { sameImage = false, ...from }: JobSource & { readonly sameImage?: boolean | undefined } = {},
   ): Promise<SubmittedJob> {
     const job = await this.getJob(user, id)
-    return this.submitJob(user, repeatedRequest(job), once, from)
+    if (sameImage && job.imageDigest === undefined)
+      throw new AtelierError(
+        'BAD_REQUEST',
+        'sameImage: this job has no digest of an image to keep.',
+      )
+    const imageDigest = sameImage ? job.imageDigest : undefined
+    return this.submitJob(user, { ...repeatedRequest(job), imageDigest }, once, from)
   }
 
   /** Validates a request, and returns it with its user and cluster, and with what the user's limits grant to it. */

@@ -82,6 +82,8 @@ export interface WorkbenchJob extends JobRequest {
   readonly batch?: JobBatch
   /** Names the text of its file as it was submitted; missing if the file was too large or could not be read. */
   readonly textDigest?: string
+  /** The version of its image at the submission; missing without an image, and on external clusters. */
+  readonly imageDigest?: string
   /** Set while it waits for something else than its user's limit, so that later jobs of the user may start first. */
   readonly standsAside?: boolean
   /** The schedule that submitted the job, and the scheduled time; null for other jobs. */

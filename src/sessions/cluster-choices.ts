@@ -250,7 +250,7 @@ export function optionProblems(
   if (image !== null && !cluster.anyImage && !cluster.images.includes(image)) {
     const has =
       cluster.images.length === 0
-        ? `${cluster.name} runs no containers.`
+        ? `${cluster.name} has no images for you.`
         : `Available: ${cluster.images.join(', ')}.`
     add('image', `This image is not available. ${has}`)
   }

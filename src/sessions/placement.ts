@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import type { Member } from '../../cluster/index.ts'
 import { AtelierError, errorMessage } from '../errors.ts'
+import type { ImageWork, SiteImages } from '../images/site-images.ts'
 import type { Log } from '../log.ts'
 import { ownCommand } from '../system/own-command.ts'
 import { allNodesFull, NodeFull } from './capacity.ts'
@@ -29,8 +30,8 @@ interface PlacementRequest extends PlacementInput {
   readonly last?: string
   /** The nodes that the work leaves or has failed on. Unhealthy nodes are of no use then. */
   readonly except?: readonly string[]
-  /** The session or job, which may need GPUs. */
-  readonly work?: GpuRequest
+  /** The session or job, which may need GPUs or an image. */
+  readonly work?: GpuRequest & ImageWork
   /** True for a job, which can wait on a node whose GPUs are in use. */
   readonly mayWait?: boolean
   /** True if a node with a deadline is of no use. */
@@ -46,6 +47,7 @@ interface PlacementDeps {
   /** Without it, all nodes are healthy. */
   readonly health?: (node: string) => PlacementHealth
   readonly gpus?: Pick<GpuPool, 'requiredGpus' | 'rooms'>
+  readonly images?: Pick<SiteImages, 'isReadyOn'>
   readonly strategy: PlacementStrategy
   /** If set, this program chooses first. The strategy is the fallback if the program fails. */
   readonly program?: Pick<PlacementProgram, 'choose'> | undefined
@@ -185,7 +187,13 @@ export class Placement {
         .map(bestOf)
         .find((members) => members.length > 0) ?? []
     const preferred = all.filter(({ name }) => name !== request.last)
-    return preferred.length > 0 ? preferred : all
+    return this.#preferImage(preferred.length > 0 ? preferred : all, request)
+  }
+
+  /** A new node is empty, so it would get the work that must then wait for its download. */
+  #preferImage(members: readonly Member[], { work = {} }: PlacementRequest): readonly Member[] {
+    const ready = members.filter(({ name }) => this.#deps.images?.isReadyOn(name, work))
+    return ready.length > 0 ? ready : members
   }
 
   /** Returns the conditions that the standing of a node may meet, best first. */

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { asAtelierError, type AtelierError } from '../errors.ts'
+import { ImageNotReady } from '../images/site-images.ts'
 import type { Ending } from '../launcher/end-job.ts'
 import { isFinalStatus, type Job, newClusterJobId } from '../launcher/service/job.ts'
 import { runningTime } from '../system/running-time.ts'
@@ -256,10 +257,11 @@ export class ReconcileSessions implements Task {
     )
   }
 
-  // If the Launcher or the database is unavailable, or GPUs are in use, the step is retried. All other
-  // errors of a start are permanent on this node.
+  // If the Launcher or the database is unavailable, GPUs are in use or the image is missing, the step is retried.
+  // All other errors of a start are permanent on this node.
   async #failed(session: Session, step: Step, error: AtelierError): Promise<void> {
-    if (error.code === 'GPUS_IN_USE') return this.#recordWaitReason([session], error.message)
+    if (error.code === 'GPUS_IN_USE' || error instanceof ImageNotReady)
+      return this.#recordWaitReason([session], error.message)
     this.#deps.log.warn(
       { err: error, session: session.id, step: step.do },
       'a step of a session failed',

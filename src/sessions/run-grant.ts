@@ -3,6 +3,7 @@ import type { ChosenApp } from '../ides/apps/chosen-app.ts'
 import type { Versions, RequestedVersions } from '../ides/environments/versions.ts'
 import type { Ide } from '../ides/ide.ts'
 import { isSshOnly } from '../ides/ssh/ssh-only.ts'
+import type { SiteImages } from '../images/site-images.ts'
 import type { ExternalClusters } from '../launcher/external-clusters.ts'
 import { inClusterOf, withNeedsOf } from './app-needs.ts'
 import type { ResourceRequest } from './chosen-resources.ts'
@@ -18,6 +19,7 @@ export interface RunGrantDeps {
   readonly grants: Pick<Grants, 'grant'>
   readonly userLimits: Pick<Limits, 'of'>
   readonly gpus?: Pick<GpuPool, 'requireTotal'>
+  readonly images?: Pick<SiteImages, 'choose'>
   readonly externalClusters: Pick<ExternalClusters, 'forSession'>
   /** The name of the Launcher cluster for sessions that choose none. */
   readonly defaultCluster: string
@@ -46,6 +48,7 @@ export async function grantRun(
   })
   const cluster = await deps.externalClusters.forSession(granted.cluster ?? request.cluster ?? null)
   const grant = { options, ...granted, user, cluster }
+  await deps.images?.choose({ ...grant, python: wanted.python, r: wanted.r })
   const whole =
     app === undefined
       ? grant

@@ -1,6 +1,7 @@
 import { AtelierError } from '../errors.ts'
 import { withOptions } from '../launcher/cluster-options.ts'
 import { endJob, type Ending } from '../launcher/end-job.ts'
+import type { SiteImages } from '../images/site-images.ts'
 import type { Ide, OwnProgram } from '../ides/ide.ts'
 import {
   parseUsedPrograms,
@@ -98,6 +99,7 @@ interface SessionJobsDeps {
   readonly variablesOf?: (session: Session) => Promise<Readonly<Record<string, string>>>
   readonly runtimes: Pick<Runtimes, 'noteUse' | 'delivering'>
   readonly versions: Pick<Versions, 'choose'>
+  readonly images: Pick<SiteImages, 'reference'>
   /** Distinguishes these jobs from those of other clusters that use the same Launcher. */
   readonly cluster: string
   /** The Launcher cluster of sessions on this server. The Launcher's default may change while they run. */
@@ -132,12 +134,14 @@ export class SessionJobs {
 
   /**
    * Returns the job that runs the session's IDE, and the key that identifies its submission.
-   * `program` is what the command `atelier` runs in the session.
+   * `program` is what the command `atelier` runs in the session. Throws `ImageNotReady`.
    */
   async submission(
     session: Session,
     program = this.#deps.access.program,
   ): Promise<{ readonly spec: JobSpec; readonly key: string }> {
+    const ofApp = session.cluster === null ? undefined : session.app?.table.image
+    const image = ofApp ?? (await this.#deps.images.reference(session))
     const publicUrl = this.#deps.access.publicUrl()
     const home = await this.#deps.homeOf(session.user)
     const { script, environment } = await this.#deps.ideOf(session.ide, session.cluster).command({
@@ -173,7 +177,6 @@ export class SessionJobs {
       ...(session.limits && jobLimits(session.profile, session.limits)),
     }
     const key = runKey(session)
-    const image = session.cluster === null ? undefined : session.app?.table.image
     const chosen = withOptions(
       spec,
       image === undefined ? session.options : { ...session.options, image },

@@ -16,6 +16,7 @@ import { wireHistory } from './subjects/history.ts'
 import { wireHomes } from './subjects/homes.ts'
 import { wireIdes } from './subjects/ides.ts'
 import { wireIdleSessions } from './subjects/idle-sessions.ts'
+import { wireImages } from './subjects/images.ts'
 import { wireJobs } from './subjects/jobs.ts'
 import { wireKerberos } from './subjects/kerberos.ts'
 import { wireLauncher } from './subjects/launcher.ts'
@@ -99,7 +100,10 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
   const ideSubject = wireIdes(opened, { homes, externalClusters, userLimits })
   const { ides, apps, versions } = ideSubject
 
-  const placement = wirePlacement(opened, { work, launcher, externalClusters, userLimits })
+  const imageSubject = wireImages(opened, { work, launcher, hint })
+  const { images } = imageSubject
+
+  const placement = wirePlacement(opened, { work, launcher, images, externalClusters, userLimits })
   const { gpuPool, maintenance } = placement
   const recovery = wireRecovery(opened, { work, placement, launcher, externalClusters, audit })
   const sessionSubject = wireSessions(opened, {
@@ -111,6 +115,7 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
     versions,
     apps,
     launcher,
+    images,
     externalClusters,
     outlook,
     accounts,
@@ -132,6 +137,7 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
     ides,
     versions,
     launcher,
+    images,
     externalClusters,
     outlook,
     usage,
@@ -152,6 +158,7 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
     workbenchJobs,
     jobExtras,
     launcher,
+    images,
     externalClusters,
     accounts,
     audit,
@@ -225,6 +232,7 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
       limits,
       gpuPool,
       launcher,
+      images,
       externalClusters,
       accounts,
       clientOf,
@@ -237,6 +245,7 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
     work,
     wireClient(opened, { apiTokens }),
     launcherSubject,
+    imageSubject,
     nodeSubject,
     peerSubject,
     recovery,

@@ -134,6 +134,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     for (const id of ['getSite', 'getTerms', 'listApps']) await call(id)
     await call('getMe')
     await call('listIdes')
+    await call('listImages')
     await call('listVersions')
     await call('addKernel', { body: { id: PYTHON_WITH_KERNEL } })
     t.equal((await call('addKernel', { body: { id: '/no/python3' } })).status, 409)
@@ -312,6 +313,10 @@ t.test('the API matches its OpenAPI document', async (t) => {
       beginConnection: { name: 'none' },
       finishConnection: { body: { state: 'x', code: 'x' } },
       rotateSigningKey: { body: { afterSeconds: 0 } },
+      // Images need root and further tools; see test/long/images.
+      addImage: { body: { name: 'none', source: 'oci-archive:/nonexistent' } },
+      updateImage: { name: 'none' },
+      removeImage: { name: 'none' },
       // Teams need several accounts; see test/e2e/access.
       createTeam: { body: { name: 'none' } },
       setTeamMember: { name: 'none', id: 'ann', body: { role: 'reader' } },
@@ -331,6 +336,8 @@ t.test('the API matches its OpenAPI document', async (t) => {
           setTeamMember: 404,
           removeTeamMember: 404,
           repairTeam: 404,
+          updateImage: 404,
+          removeImage: 404,
           deleteTeam: 404,
           previewTeamAdoption: 403,
           adoptTeamFolder: 403,

@@ -340,3 +340,15 @@ t.test('skips a node that does not respond, even if it is still a member', async
   t.strictSame(asked, ['n1', 'n2'], 'checks the preferred node first')
   await t.rejects(placement(['n1', 'n2']).place(request, refusing()), { code: 'NO_NODE' })
 })
+
+t.test('work in an image prefers the nodes that have it, and else waits on any', async (t) => {
+  const placeWith = (ready: readonly string[]) =>
+    new Placement({
+      members: () => [member('full'), member('new')],
+      sessions: () => [held('full')],
+      strategy: 'sessions',
+      images: { isReadyOn: (node) => ready.includes(node) },
+      log: silent,
+    }).place(request, refusing())
+  t.strictSame([await placeWith(['full']), await placeWith([])], ['full', 'new'])
+})

@@ -34,6 +34,10 @@ export const jobResponse = z
     r: textOrNull.describe('The id of the chosen R; null for the default.'),
     cluster: textOrNull.describe('The Launcher cluster; null for the default one.'),
     options: resourceOptions.nullable(),
+    imageDigest: z
+      .string()
+      .optional()
+      .describe('The version of its image; missing without an image, and on external clusters.'),
     profile: textOrNull.describe('The resource profile; null if none applied.'),
     limits: z
       .object({

@@ -13,6 +13,7 @@ import {
   querySearch,
   readCursor,
   writeCursor,
+  queryFlag,
 } from '../request-fields.ts'
 import { checkChoice, type ClusterChoiceDeps } from '../sessions/cluster-choices.ts'
 import { jobBody, stopBody } from './job-bodies.ts'
@@ -134,6 +135,11 @@ const runJobAgain = {
   needsTerms: true,
   params,
   headers: { 'idempotency-key': idempotencyKey.optional() },
+  query: {
+    sameImage: queryFlag(
+      "Use the job's `imageDigest` instead of the current version of its image.",
+    ),
+  },
   errors: ['JOB_NOT_FOUND', ...refusals],
   responses: submitted,
 } as const
@@ -222,9 +228,10 @@ export function jobRoutes(api: Api, deps: JobDeps): void {
     return { status: 202, body: shownTo(request, stopped) }
   })
 
-  api.add('jobs', runJobAgain, async ({ user, session, origin, params, headers }) => {
-    const once = onceOf(headers['idempotency-key'], { runAgain: params.id })
-    return reported(await jobs.runAgain(user, params.id, once, { session, origin }))
+  api.add('jobs', runJobAgain, async ({ user, session, origin, params, query, headers }) => {
+    const kept = query.sameImage === 'true' && { sameImage: true }
+    const once = onceOf(headers['idempotency-key'], { runAgain: params.id, ...kept })
+    return reported(await jobs.runAgain(user, params.id, once, { session, origin, ...kept }))
   })
 }
 

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { AtelierError } from '../../errors.ts'
+import type { SiteImages } from '../../images/site-images.ts'
 import { clusterOffers, defaultResources, imageDetail } from '../../launcher/cluster-offers.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import type { LauncherClusters } from '../../launcher/service/launcher.ts'
@@ -85,6 +86,7 @@ export interface ClusterChoiceDeps {
   readonly profiles: Pick<Profiles, 'list'>
   readonly externalClusters: Pick<ExternalClusters, 'has' | 'isShared' | 'closed'>
   readonly gpuPool: Pick<GpuPool, 'maxGpus' | 'supply'>
+  readonly images: Pick<SiteImages, 'namesIn' | 'refresh'>
 }
 
 /**
@@ -94,7 +96,7 @@ export interface ClusterChoiceDeps {
 export async function clustersFor(
   user: string,
   what: 'sessions' | 'jobs',
-  { launcher, userLimits, profiles, externalClusters, gpuPool }: ClusterChoiceDeps,
+  { launcher, userLimits, profiles, externalClusters, gpuPool, images }: ClusterChoiceDeps,
 ): Promise<readonly ClusterChoice[]> {
   const [{ clusters }, limits, offered] = await Promise.all([
     launcher.status(),
@@ -114,7 +116,8 @@ export async function clustersFor(
     const mostGpus = gpuPool.maxGpus(name)
     const nodeGpus = mostGpus === 0 ? undefined : { supply: gpuPool.supply(), most: mostGpus }
     const cluster = { name, isDefault, isExternal, nodeGpus }
-    return clusterChoice(cluster, info && withOffers(info), limits, offered)
+    const whole = info && withOffers({ ...info, images: images.namesIn(name) ?? info.images })
+    return clusterChoice(cluster, whole, limits, offered)
   })
   const all = await Promise.all(described)
   if (limits.clusters === null) return all
@@ -144,6 +147,8 @@ export async function checkChoice(
   deps: ClusterChoiceDeps,
 ): Promise<void> {
   const { cluster: name, options } = wanted
+  // Another node may have added the image a moment ago.
+  if (options?.image != null) await deps.images.refresh()
   const clusters = await clustersFor(user, what, deps).catch(() => undefined)
   if (clusters === undefined) return
   const cluster = clusters.find((each) => (name === null ? each.isDefault : each.name === name))

@@ -42,6 +42,8 @@ const jobBody = z.looseObject({
   maintenance: maintenanceBody,
   clusterJobId: z.string().optional(),
   kernel: z.string().optional(),
+  options: z.looseObject({ image: text.optional() }).nullish(),
+  imageDigest: z.string().optional(),
   warnings: z.array(z.string()).optional(),
   taskCount: z.int().optional(),
   directives: z
@@ -84,9 +86,10 @@ export class OwnJobs extends ApiCalls {
     }
   }
 
-  /** Submits a new job with the same request. */
-  async runAgain(id: string): Promise<OwnJob> {
-    return this.#post(`/api/v1/jobs/${encodeURIComponent(id)}/run-again`)
+  /** Submits a new job with the same request. With `sameImage`, it keeps the version of its image. */
+  async runAgain(id: string, sameImage = false): Promise<OwnJob> {
+    const query = sameImage ? '?sameImage=true' : ''
+    return this.#post(`/api/v1/jobs/${encodeURIComponent(id)}/run-again${query}`)
   }
 
   /** Returns jobs, newest first. */

@@ -132,6 +132,7 @@ export function jobCommand(context: CliContext): Command {
     examples: [['atelier job run-again 4f0q2m8x1c7z', 'prints the id of the new job']],
   })
     .addArgument(job)
+    .option('--same-image', 'use the version of the image that the job had, not the current one')
     .addOption(idOnlyOption())
     .option(
       '-f, --follow',

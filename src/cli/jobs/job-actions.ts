@@ -32,6 +32,7 @@ export interface StopOptions {
 }
 
 export interface RunAgainOptions {
+  readonly sameImage?: boolean
   readonly follow?: boolean
   readonly idOnly?: boolean
 }
@@ -69,7 +70,10 @@ export async function runAgain(
   options: Options & RunAgainOptions,
 ): Promise<void> {
   const clients = await connectJobs(context, options)
-  const job = await new OwnJobs({ client: clients.api.waitingUpTo(SUBMIT_MS) }).runAgain(id)
+  const job = await new OwnJobs({ client: clients.api.waitingUpTo(SUBMIT_MS) }).runAgain(
+    id,
+    options.sameImage,
+  )
   await printSubmitted(context, options, job, clients)
 }
 

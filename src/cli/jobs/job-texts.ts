@@ -89,6 +89,7 @@ export function jobText(job: OwnJob): string {
     ['Kernel', job.kernel],
     ['Cluster', clusterText(job)],
     ['Profile', job.profile],
+    ['Image', [job.options?.image, job.imageDigest].filter(Boolean).join(' ')],
     ['#SBATCH', appliedDirectives(job)],
     ...directiveNotes(job).map((note): [string, string] => ['Note', note]),
     ['Node', job.node],

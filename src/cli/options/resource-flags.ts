@@ -36,7 +36,7 @@ export function withResources(command: Command, what: 'session' | 'job' | 'jobs'
     .option('--account <name>', 'the account that the cluster charges')
     .option('--qos <name>', 'the quality of service in the cluster')
     .option('--constraint <features>', 'the features that the host must have')
-    .option('--image <name>', 'the container image in the cluster')
+    .option('--image <name>', 'the container image')
 }
 
 /** Returns the fields of a request for these options. It leaves out what the user did not choose. */

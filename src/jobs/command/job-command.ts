@@ -33,7 +33,7 @@ export interface JobCommand {
 
 export type CommandedJob = JobRequest &
   Pick<WorkbenchJob, 'id'> &
-  Partial<Pick<WorkbenchJob, 'schedule' | 'createdAt' | 'batch' | 'textDigest'>>
+  Partial<Pick<WorkbenchJob, 'schedule' | 'createdAt' | 'batch' | 'textDigest' | 'imageDigest'>>
 
 /** The data that a job's command needs in addition to the request. */
 export interface JobContext {
@@ -81,9 +81,13 @@ export function jobCommand(
     ignoresFirstLine: job.schedule != null && job.followsFirstLine !== true,
     kernel: job.kernel,
     batch,
-    kept: job.keptEnvironment ?? '',
+    // A schedule keeps an environment of the server, which means nothing in an image.
+    kept: job.imageDigest === undefined ? (job.keptEnvironment ?? '') : '',
     isReleasedSchedule:
-      job.schedule != null && versions.python === undefined && job.keptEnvironment === undefined,
+      job.schedule != null &&
+      job.imageDigest === undefined &&
+      versions.python === undefined &&
+      job.keptEnvironment === undefined,
     record: job.createdAt && { file: programsFile(home, job.createdAt), mark: programsMark(id) },
     ...(jupyterBuild !== undefined && { jupyterBuild }),
   }

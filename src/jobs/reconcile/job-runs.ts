@@ -1,4 +1,5 @@
 import { AtelierError } from '../../errors.ts'
+import type { SiteImages } from '../../images/site-images.ts'
 import { withOptions, withSbatchOptions } from '../../launcher/cluster-options.ts'
 import { endJob, type Ending } from '../../launcher/end-job.ts'
 import { type RowCopies, submissionKey } from '../../launcher/row-copies.ts'
@@ -44,6 +45,7 @@ export class JobRuns {
   constructor(deps: {
     launcher: Pick<Launcher, 'submit'> &
       Pick<LauncherClusters, 'find' | 'get' | 'control' | 'status'>
+    images?: Pick<SiteImages, 'reference'>
     /** Returns the command of a job. Throws if the job cannot run. */
     commandOf: (job: WorkbenchJob) => Promise<JobCommand>
     copies: RowCopies<JobCopy>
@@ -143,6 +145,7 @@ export class JobRuns {
         `The cluster ${job.cluster} takes no jobs. Choose another one.`,
       )
     }
+    const image = (await this.#deps.images?.reference(job)) ?? job.options?.image
     const command = await this.#deps.commandOf(job)
     const spec: JobSpec = {
       user: job.user,
@@ -159,7 +162,7 @@ export class JobRuns {
     }
     // The local plugin refuses a time limit, which only decides whether the job starts before a maintenance.
     const isLocal = (job.cluster ?? LOCAL_CLUSTER) === LOCAL_CLUSTER
-    const options = isLocal ? { ...job.options, timeLimitSeconds: null } : job.options
+    const options = { ...job.options, image, ...(isLocal && { timeLimitSeconds: null }) }
     const whole = withSbatchOptions(withOptions(spec, options), job.batch?.applied?.sbatch)
     const key = jobKey(job)
     return this.#deps.launcher.submit(

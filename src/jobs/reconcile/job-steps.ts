@@ -1,4 +1,5 @@
 import { asAtelierError, type AtelierError, type ErrorCode } from '../../errors.ts'
+import { ImageNotReady, type SiteImages } from '../../images/site-images.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import { type Job, NOT_STARTED_CODE } from '../../launcher/service/job.ts'
 import type { Log } from '../../log.ts'
@@ -40,6 +41,7 @@ interface JobStepsDeps {
   readonly outputs: JobOutputs
   readonly watch: JobWatch
   readonly placement: Pick<Placement, 'place'>
+  readonly images?: Pick<SiteImages, 'reference'>
   readonly facts: () => Omit<JobFacts, 'now' | 'stoppingFor'>
   readonly externalClusters: Pick<ExternalClusters, 'has' | 'isShared'>
   readonly log: Log
@@ -115,6 +117,15 @@ export class JobSteps {
     await this.recordReason(job, gpuSentence(wanted), true)
   }
 
+  /** Lets a job wait for its image, without holding up other jobs of its user. Returns false if it need not wait. */
+  async awaitImage(job: WorkbenchJob): Promise<boolean> {
+    const result = await this.#deps.images?.reference(job).catch((error: unknown) => error)
+    // The submission reports all other errors.
+    if (!(result instanceof ImageNotReady)) return false
+    await this.recordReason(job, result.message, true)
+    return true
+  }
+
   async #storeWarnings(job: WorkbenchJob): Promise<void> {
     const changes = newWarnings(job, this.#deps.outputs.warningsOf(job.id))
     if (changes !== undefined) await this.write(job, changes)
@@ -131,7 +142,8 @@ export class JobSteps {
   }
 
   async #refused(job: WorkbenchJob, error: AtelierError): Promise<void> {
-    if (error.code === 'GPUS_IN_USE') return this.recordReason(job, error.message)
+    if (error.code === 'GPUS_IN_USE' || error instanceof ImageNotReady)
+      return this.recordReason(job, error.message)
     if (!PASSING.includes(error.code)) {
       if (await this.#retryStart(job, error.message)) return
       const endedAt = new Date()

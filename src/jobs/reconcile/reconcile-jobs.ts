@@ -108,6 +108,7 @@ export class ReconcileJobs implements Task {
         const step = this.#deps.steps.next(job, look.hasResponseFor(job) ? 'none' : 'unknown')
         if (step.do !== 'hand-over') return this.#deps.steps.act(job, step)
         if (step.prefersOther && (await this.#deps.steps.moveTo(job, { mayWait: false }))) return
+        if (await this.#deps.steps.awaitImage(job)) return
         const lacksGpus = this.#deps.gpus.requiredGpus(job) > 0 && turns.get(job.id) !== job.node
         if (lacksGpus && !atLimit.has(job.user)) {
           const own = held.get(job.user) ?? this.#deps.gpus.heldBy(job.user)

@@ -9,6 +9,8 @@ export type PartialJobRequest = {
   readonly kernel?: string | null | undefined
   /** The content of the script, if the caller has read it. */
   readonly text?: Buffer | undefined
+  /** An earlier version of its image; by default it gets the current one. */
+  readonly imageDigest?: string | undefined
 }
 
 /**

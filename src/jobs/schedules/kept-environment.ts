@@ -7,22 +7,28 @@ import {
   folderOf,
   PROGRAM_MARK,
 } from '../requests/expected-programs.ts'
-import type { JobRequest } from '../workbench-job.ts'
+import type { JobRequest, WorkbenchJob } from '../workbench-job.ts'
 
 // A schedule without a chosen Python keeps the environment that its folder had when the schedule was created. Otherwise a
 // new `.venv` or a changed startup file would change the next run without notice. The R of its folder becomes its chosen R.
 
 /** Returns the request of a schedule with the environment that its job would get now. Throws LAUNCHER_UNAVAILABLE. */
-export type KeepEnvironment = (user: string, request: JobRequest) => Promise<JobRequest>
+export type KeepEnvironment = (
+  user: string,
+  request: JobRequest,
+  job?: Pick<WorkbenchJob, 'imageDigest'>,
+) => Promise<JobRequest>
 
 /** Returns the function that asks the user's account for the environment and the R of a request. */
 export function environmentRecorder(deps: EnvironmentDeps): KeepEnvironment {
-  return async (user, asked) => {
+  return async (user, asked, job) => {
     const python = asked.python === DEFAULT_ID ? null : asked.python
     const request = { ...asked, python, keptEnvironment: '', followsFirstLine: true }
     const keepsPython = python === null && request.kind !== 'r'
     const keepsR = request.r === null && request.kind !== 'python'
     if (request.script === null || !(keepsPython || keepsR)) return request
+    // The programs of the server say nothing about those of an image.
+    if (job?.imageDigest !== undefined) return request
     const output = await readAccountEnvironment(deps, user, request, {})
     const path = /^atelier-environment (\/\P{Cc}{1,4096})?$/mu.exec(output)
     if (path !== null) {

@@ -103,9 +103,9 @@ export class Schedules {
     const earlier = once && (await this.#deps.store.get(id))
     if (earlier !== undefined) return earlier
     const asked = jobRequest(wish.request)
-    await this.#deps.jobs.prepare(user, asked)
+    const { job } = await this.#deps.jobs.prepare(user, asked)
     const most = (await this.#deps.limits.of(user)).schedules ?? MAX_SCHEDULES
-    const request = await this.#deps.keepEnvironment(user, asked)
+    const request = await this.#deps.keepEnvironment(user, asked, job)
     const first = await this.#firstTick(wish)
     const nextAt = wish.enabled ? first : null
     const name = wish.name || request.name
@@ -175,9 +175,9 @@ export class Schedules {
       environment,
       notify: { ...schedule.request.notify, ...wish.notify },
     })
-    await this.#deps.jobs.prepare(schedule.user, asked)
+    const { job } = await this.#deps.jobs.prepare(schedule.user, asked)
     const request = changesEnvironment(schedule.request, asked)
-      ? await this.#deps.keepEnvironment(schedule.user, asked)
+      ? await this.#deps.keepEnvironment(schedule.user, asked, job)
       : asked
     return { ...withoutUnset(plain), ...retimed, request }
   }

@@ -17,6 +17,7 @@ export interface JobCopy
       | 'epoch'
       | 'once'
       | 'textDigest'
+      | 'imageDigest'
     > {
   /** In ms since 1970. */
   readonly createdAt: number
@@ -35,6 +36,7 @@ export function copyOfJob(job: WorkbenchJob): JobCopy {
     ...(batch && { batch }),
     ...(once && { once }),
     ...(textDigest && { textDigest }),
+    ...(job.imageDigest && { imageDigest: job.imageDigest }),
   }
   const origin = { schedule, session, node, epoch }
   return { ...jobRequest(job), id, user, limits, ...origin, ...times, ...optional }

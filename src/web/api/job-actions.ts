@@ -31,13 +31,18 @@ export function useStopTask(job: JobView, index: number): UseMutationResult<unkn
   })
 }
 
-/** Runs a job again as a new job, and opens the page of the new one. */
-export function useRunAgain(): UseMutationResult<JobView, Error, JobView> {
+/** Runs a job again as a new job, and opens the page of the new one. With `sameImage`, it keeps the version of its image. */
+export function useRunAgain({ sameImage = false } = {}): UseMutationResult<
+  JobView,
+  Error,
+  JobView
+> {
   const { jobs } = useServices()
   const [, navigate] = useLocation()
   const post = usePostOnce<JobView>()
   return useMutation({
-    mutationFn: ({ id }: JobView) => post(`/jobs/${id}/run-again`),
+    mutationFn: ({ id }: JobView) =>
+      post(`/jobs/${id}/run-again${sameImage ? '?sameImage=true' : ''}`),
     onSuccess: async (job) => {
       await jobs.apply(job)
       navigate(`/jobs/${job.id}`)

@@ -207,10 +207,10 @@ function memoryHint({ defaults = {}, maxMemoryMib }: MaxResources, draft: Resour
 
 /** Returns the images that have the IDE, with their titles. */
 function imageChoices(
-  { images, imageDetails }: ClusterChoice,
+  { images, imageDetails, isElsewhere }: ClusterChoice,
   ide: string | null,
 ): readonly Choice[] {
-  if (imageDetails === undefined) return anyOf('Default', images)
+  if (imageDetails === undefined) return anyOf(isElsewhere ? 'Default' : 'None', images)
   const fitting = imageDetails
     .filter(({ ides }) => ide === null || ides?.includes(ide) !== false)
     .map(({ name, title = name }) => ({ value: name, label: title }))

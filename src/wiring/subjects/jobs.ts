@@ -42,6 +42,7 @@ import { submitAgainWithin } from '../../jobs/reconcile/submit-again-within.ts'
 import { SubmittedScripts } from '../../jobs/requests/submitted-scripts.ts'
 import { TakeBackJobs } from '../../jobs/take-back/take-back-jobs.ts'
 import { isFinalJob, type WorkbenchJob } from '../../jobs/workbench-job.ts'
+import type { SiteImages } from '../../images/site-images.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import { RowCopies } from '../../launcher/row-copies.ts'
 import type { LauncherClient } from '../../launcher/service/client.ts'
@@ -68,6 +69,7 @@ interface JobsDeps {
   readonly ides: Ides
   readonly versions: Versions
   readonly launcher: LauncherClient
+  readonly images: SiteImages
   readonly externalClusters: ExternalClusters
   readonly outlook: ClusterOutlook
   readonly usage: Usage
@@ -119,6 +121,7 @@ function jobServices({ live, node, database, clusterKey, log }: OpenedNode, deps
   })
   const runs = new JobRuns({
     launcher,
+    images: deps.images,
     commandOf: async (job) => withVariables(await resolver.of(job), await variablesOf(job)),
     copies: new RowCopies({ seal: new SealedText({ clusterKey, purpose: 'copies of jobs' }) }),
     cluster: clusterKey.fingerprint,
@@ -137,6 +140,7 @@ function jobServices({ live, node, database, clusterKey, log }: OpenedNode, deps
     unfinished: runningJobs,
     defaultCluster: externalClusters.standard,
     grants,
+    images: deps.images,
     placement: jobPlacement,
     webhookHosts: () => live.config.jobs.webhook_hosts,
     checkNotify: (user, request) =>
@@ -203,6 +207,7 @@ function addRoutes(
     profiles,
     externalClusters,
     gpuPool,
+    images: deps.images,
   })
   jobLineRoutes(api, output)
   jobDownloadRoutes(api, output)
@@ -224,6 +229,7 @@ function addRoutes(
     profiles,
     externalClusters,
     gpuPool,
+    images: deps.images,
   })
   jobDirectiveRoutes(api, { workbenchJobs })
 }
@@ -257,6 +263,7 @@ function jobTasks(
     watch,
     externalClusters,
     placement,
+    images: deps.images,
     facts: () => ({
       draining: nodes.get(node)?.draining ?? membership.local.meta.draining,
       startProblem: nodes.get(node)?.startProblem,

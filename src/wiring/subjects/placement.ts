@@ -2,6 +2,7 @@ import type { Member } from '../../../cluster/index.ts'
 import { clustersOfType, defaultCluster } from '../../config/launcher-clusters.ts'
 import { AtelierError } from '../../errors.ts'
 import { gpuWork, heldJob } from '../../jobs/held-job.ts'
+import type { SiteImages } from '../../images/site-images.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import type { LauncherClient } from '../../launcher/service/client.ts'
 import { placementHealth } from '../../nodes/health/node-health.ts'
@@ -19,6 +20,7 @@ import type { WorkSubject } from './work.ts'
 interface PlacementDeps {
   readonly work: WorkSubject
   readonly launcher: LauncherClient
+  readonly images: SiteImages
   readonly externalClusters: ExternalClusters
   readonly userLimits: Limits
 }
@@ -39,7 +41,7 @@ export interface PlacementSubject {
 /** Choosing nodes: readiness checks, the fallback node, and placement of sessions and jobs. */
 export function wirePlacement(
   { node, live, database, joined, peerClient, log }: OpenedNode,
-  { work, launcher, externalClusters, userLimits }: PlacementDeps,
+  { work, launcher, images, externalClusters, userLimits }: PlacementDeps,
 ): PlacementSubject {
   const { sessionCache, runningJobs } = work
   const { membership } = joined
@@ -93,6 +95,7 @@ export function wirePlacement(
       lastResorts: (mayWait: boolean) => maintenance.lastResorts(mayWait),
       health: (name: string) => placementHealth(joined.nodes.get(name), joined.nodes.now()),
       gpus: gpuPool,
+      images,
       isReachable: isReady,
       log,
     })

@@ -11,6 +11,7 @@ import type { Jobs } from '../../jobs/jobs.ts'
 import { environmentRecorder } from '../../jobs/schedules/kept-environment.ts'
 import { RunSchedules } from '../../jobs/schedules/run-schedules.ts'
 import { Schedules } from '../../jobs/schedules/schedules.ts'
+import type { SiteImages } from '../../images/site-images.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import type { LauncherClient } from '../../launcher/service/client.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
@@ -29,6 +30,7 @@ interface SchedulesDeps {
   readonly workbenchJobs: Jobs
   readonly jobExtras: JobExtras
   readonly launcher: LauncherClient
+  readonly images: SiteImages
   readonly externalClusters: ExternalClusters
   readonly accounts: UserAccess
   readonly audit: Audit
@@ -74,6 +76,7 @@ export function wireSchedules({ live, database, log }: OpenedNode, deps: Schedul
         profiles,
         externalClusters,
         gpuPool,
+        images: deps.images,
         audit,
         clientOf,
       }),

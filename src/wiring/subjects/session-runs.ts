@@ -5,6 +5,7 @@ import { runningRoutes } from '../../api/sessions/running.ts'
 import { sshHostRoutes } from '../../api/sessions/ssh-hosts.ts'
 import type { Clients } from '../../auth/clients.ts'
 import type { UserAccess } from '../../auth/users/user-access.ts'
+import type { SiteImages } from '../../images/site-images.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import type { LauncherClient } from '../../launcher/service/client.ts'
 import type { GpuPool } from '../../sessions/gpu-pool.ts'
@@ -21,6 +22,7 @@ interface SessionRunsDeps {
   readonly limits: LimitsSubject
   readonly gpuPool: GpuPool
   readonly launcher: LauncherClient
+  readonly images: SiteImages
   readonly externalClusters: ExternalClusters
   readonly accounts: UserAccess
   readonly clientOf: Clients['clientOf']
@@ -45,6 +47,7 @@ export function wireSessionRuns({ live }: OpenedNode, deps: SessionRunsDeps): Su
         profiles,
         externalClusters,
         gpuPool,
+        images: deps.images,
       })
       outputRoutes(api, { sessions, sessionCache, launcher, scrub, stopping })
       portRoutes(api, { sessions, ports, sharing, accounts, clientOf, appDomain })

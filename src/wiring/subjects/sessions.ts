@@ -14,6 +14,7 @@ import { runtimeStore } from '../../database/stores/sessions/runtime-store.ts'
 import type { Versions } from '../../ides/environments/versions.ts'
 import type { Ides } from '../../ides/ides.ts'
 import type { Variables } from '../../jobs/requests/job-variables.ts'
+import type { SiteImages } from '../../images/site-images.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import { RowCopies } from '../../launcher/row-copies.ts'
 import type { LauncherClient } from '../../launcher/service/client.ts'
@@ -50,6 +51,7 @@ interface SessionsDeps {
   readonly versions: Versions
   readonly apps: ConstructorParameters<typeof Sessions>[0]['apps']
   readonly launcher: LauncherClient
+  readonly images: SiteImages
   readonly externalClusters: ExternalClusters
   readonly outlook: ClusterOutlook
   readonly accounts: UserAccess
@@ -94,6 +96,7 @@ export function wireSessions(opened: OpenedNode, deps: SessionsDeps) {
     externalClusters,
     ideOf: (name) => ides.get(name),
     gpus: gpuPool,
+    images: deps.images,
     placement: sessionPlacement,
     maxKeepMs: () => live.config.sessions.keep_at_most_seconds * 1000,
     reconcile: (id) => hint('reconcile-sessions', id),
@@ -130,7 +133,14 @@ export function wireSessions(opened: OpenedNode, deps: SessionsDeps) {
     stepLimits,
     reconciler,
     routes(api: Api) {
-      sessionChoiceRoutes(api, { launcher, userLimits, profiles, externalClusters, gpuPool })
+      sessionChoiceRoutes(api, {
+        launcher,
+        userLimits,
+        profiles,
+        externalClusters,
+        gpuPool,
+        images: deps.images,
+      })
       limitRoutes(api, { userLimits, sessions })
       sessionRoutes(api, {
         sessions,
@@ -141,6 +151,7 @@ export function wireSessions(opened: OpenedNode, deps: SessionsDeps) {
         profiles,
         externalClusters,
         gpuPool,
+        images: deps.images,
       })
     },
     tasks: [
@@ -154,7 +165,7 @@ export function wireSessions(opened: OpenedNode, deps: SessionsDeps) {
 /** Creates what starts, reaches and observes the runs of sessions. */
 function sessionRuns(
   { live, node, clusterKey, database, joined, program }: OpenedNode,
-  { work, limits, ides, versions, launcher, accounts, variablesOf, address }: SessionsDeps,
+  { work, limits, ides, versions, launcher, images, accounts, variablesOf, address }: SessionsDeps,
 ) {
   const { config } = live
   const { sessionCache } = work
@@ -173,6 +184,7 @@ function sessionRuns(
   const jobs = new SessionJobs({
     versions,
     launcher,
+    images,
     ideOf: (name, cluster) => ides.get(name, cluster),
     secretOf,
     agentKeyOf,

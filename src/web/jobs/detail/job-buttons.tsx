@@ -13,6 +13,7 @@ import { JobResult } from './job-result.tsx'
 /** The actions for a job: stop it, force it to stop, run it again if it is the user's own, copy its link. */
 export function JobButtons({ job }: { job: JobView }): ReactNode {
   const again = useRunAgain()
+  const againInImage = useRunAgain({ sameImage: true })
   const me = useMe().data
   const [asking, ask] = useDisclosure(false)
   const ended = isFinalJob(job.state)
@@ -37,6 +38,15 @@ export function JobButtons({ job }: { job: JobView }): ReactNode {
           onClick={() => again.mutate(job)}
         >
           Run again
+        </Button>
+      )}
+      {me?.user === job.user && job.imageDigest !== undefined && (
+        <Button
+          variant="default"
+          loading={againInImage.isPending}
+          onClick={() => againInImage.mutate(job)}
+        >
+          Run again with this image version
         </Button>
       )}
       <CopyButton text={window.location.href} label="Copy link" size="sm" />

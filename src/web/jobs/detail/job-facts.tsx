@@ -67,6 +67,15 @@ export function JobFacts({ job }: { job: JobView }): ReactNode {
         )}
       </Fact>
       <Fact term="Readers">{job.notify?.documentTo?.join(', ') ?? null}</Fact>
+      <Fact term="Image" wide>
+        {job.imageDigest === undefined ? (
+          (job.options?.image ?? null)
+        ) : (
+          <>
+            {job.options?.image} <code>{job.imageDigest}</code>
+          </>
+        )}
+      </Fact>
       <Programs job={job} />
       <Fact term="#SBATCH lines" wide>
         {job.directives === undefined ? null : <DirectiveList directives={job.directives} />}
