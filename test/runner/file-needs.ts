@@ -51,6 +51,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/helm/': ['helm'],
   'long/identity/': ['accounts', 'nginx'],
   'long/identity/directory': ['systemd', 'network'],
+  'long/images/': ['images', 'registry', 'debootstrap', 'accounts'],
   'long/installation/': ['systemd', 'network'],
   'long/installation/release': ['helm', 'rpm'],
   'long/jobs/ended': ['accounts', 'cgroups', 'r'],

@@ -104,6 +104,16 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
   ],
   helm: ['helm/'],
   identity: ['src/audit/', 'src/auth/', 'src/web/users/', 'test/fixtures/identity/'],
+  images: [
+    'src/api/images/',
+    'src/cli/image-actions.ts',
+    'src/ides/environments/python/container-python.sh',
+    'src/images/',
+    'src/launcher/plugins/local/become-job.sh',
+    'src/launcher/plugins/local/images/',
+    'src/launcher/plugins/local/job-command.ts',
+    'src/launcher/service/images/',
+  ],
   installation: [
     'atelier.example.toml',
     'nginx/',

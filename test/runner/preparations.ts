@@ -51,6 +51,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
     TEST_CACHE,
     PACKAGES.toSorted().join(' '),
   ],
+  [/^images\//, 'test/long/images/install.sh'],
   [/^(course|identity\/keycloak)\//, 'test/fixtures/identity/install-keycloak.sh'],
   [/^kubernetes-helper\/manual\./, IMAGES, 'atelier', 'sessions'],
   [/^kubernetes\/site\./, IMAGES, 'atelier', 'sessions', LAST_RELEASE.commit],
