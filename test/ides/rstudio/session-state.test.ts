@@ -53,6 +53,20 @@ t.test('each session has a private state, and all share recent projects', async 
   t.equal(read(two.folder, 'rstudio-server.json'), read(one.folder, 'rstudio-server.json'))
 })
 
+t.test('all sessions share the assistant and the formatter', async (t) => {
+  const { home } = releasedHome(t, { 'air/0.9.0/bin/air': 'formatter' })
+  const first = open(home, 'first')
+  write(first.folder, { 'pai/bin/package.json': 'assistant' })
+  fs.rmSync(first.folder, { recursive: true })
+  // This session is from a release that did not share them.
+  write(join(dirname(first.folder), 'earlier'), { 'air/own': 'its own' })
+  const [next, earlier] = [open(home, 'next'), open(home, 'earlier')]
+  t.equal(read(next.folder, 'air/0.9.0/bin/air'), 'formatter')
+  for (const { folder } of [next, earlier])
+    t.equal(read(folder, 'pai/bin/package.json'), 'assistant')
+  t.equal(read(earlier.folder, 'air/own'), 'its own')
+})
+
 t.test('one session takes over the workspace that a released version saved', async (t) => {
   const { home, standard } = releasedHome(t)
   t.equal(open(home, 'elsewhere', join(home, 'project')).isNew, true, 'not one in a folder')

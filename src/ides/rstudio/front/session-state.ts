@@ -8,10 +8,12 @@ import { type Environment, STATES } from './protocol.ts'
 
 /** The folder of RStudio's state that all sessions of a user share: recent projects and files, and the user's dictionary. */
 const SHARED_LISTS = 'monitored'
+/** The folders into which RStudio downloads Posit Assistant and the formatter Air. All sessions of a user share them. */
+const SHARED_DOWNLOADS = ['pai', 'air']
 /** The file with the id under which projects remember their open files. */
 const USER_STATE = 'rstudio-server.json'
 /** What a session does not copy from RStudio's standard folder, because it belongs to R sessions that may still run. */
-const NOT_COPIED = [SHARED_LISTS, 'sessions', 'log']
+const NOT_COPIED = [SHARED_LISTS, ...SHARED_DOWNLOADS, 'sessions', 'log']
 
 interface StateDeps {
   readonly sessionId: string
@@ -48,6 +50,7 @@ export class SessionState {
     } catch (cause) {
       throw cannotWrite(this.folder, cause)
     }
+    this.#shareDownloads()
     return this.rSession() === undefined
   }
 
@@ -112,6 +115,19 @@ export class SessionState {
       fs.writeFileSync(join(this.#standard, USER_STATE), JSON.stringify(state))
     }
     fs.copyFileSync(join(this.#standard, USER_STATE), join(this.folder, USER_STATE))
+  }
+
+  /** Links the folders of downloads to the standard folder, except those that the session has already filled itself. */
+  #shareDownloads(): void {
+    for (const name of SHARED_DOWNLOADS) {
+      const [link, target] = [join(this.folder, name), join(this.#standard, name)]
+      try {
+        fs.mkdirSync(target, { recursive: true })
+        if (!fs.lstatSync(link, { throwIfNoEntry: false })) fs.symlinkSync(target, link)
+      } catch (error) {
+        this.#deps.log(`RStudio cannot keep its downloads in ${target}: ${String(error)}`)
+      }
+    }
   }
 
   /**
