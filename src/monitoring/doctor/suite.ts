@@ -28,6 +28,7 @@ import { ides } from './server/ides.ts'
 import { memory } from './server/memory.ts'
 import { nodeVersion } from './server/node-version.ts'
 import { ports } from './server/ports.ts'
+import { rstudioService } from './server/rstudio-service.ts'
 import { secrets } from './server/secrets.ts'
 import { appDomain } from './sessions/app-domain.ts'
 import { startsIde } from './sessions/ide.ts'
@@ -69,6 +70,7 @@ export const SUITE: readonly Check[] = [
   dataDirectory,
   ports,
   ides,
+  rstudioService,
   desktops,
   gpus,
   database,
