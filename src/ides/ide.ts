@@ -39,6 +39,8 @@ export interface IdeContext {
   readonly teamsDirectory?: string | undefined
   /** The configured places of R, among which a project finds its version. */
   readonly rPaths?: LanguagePaths | undefined
+  /** The RStudio Server that the configuration names. Sessions and jobs use its Quarto. */
+  readonly rserver?: string | undefined
   /** The URLs of the site's package repositories. */
   readonly repositories?:
     | { readonly r?: string | undefined; readonly python?: string | undefined }
@@ -179,7 +181,7 @@ export interface IdeDeps {
   /** What the node's installation adds to the context of each session. */
   readonly installation?: Pick<
     IdeContext,
-    'jupyterBuild' | 'idesDirectory' | 'teamsDirectory' | 'rPaths' | 'repositories'
+    'jupyterBuild' | 'idesDirectory' | 'teamsDirectory' | 'rPaths' | 'repositories' | 'rserver'
   >
   /** Whether Jupyter keeps the output that arrives while no page is open. */
   readonly keepsOutput?: boolean | undefined

@@ -31,7 +31,8 @@ import {
   parseVersions,
   RSERVER_MARK,
 } from './environments/language-version.ts'
-import { newestR, problemWithR, R_LIBRARY } from './rstudio/usable-r.ts'
+import { parseServerVersion } from './rstudio/server-installation.ts'
+import { newestR, problemWithR, problemWithServer, R_LIBRARY } from './rstudio/usable-r.ts'
 
 /** Folders with programs for all accounts, in order of preference. */
 export const SYSTEM_PATH = '/usr/local/bin:/usr/bin:/bin:/usr/lib/rstudio-server/bin'
@@ -59,6 +60,8 @@ export class Ides {
   /** See `IdeContext.rPaths`. */
   readonly rPaths: IdeContext['rPaths']
   readonly repositories: IdeContext['repositories']
+  /** See `IdeContext.rserver`. */
+  readonly rserver: IdeContext['rserver']
 
   /**
    * `directory` is where Atelier installs IDEs. `path` lists the folders with the system's programs, like $PATH.
@@ -99,9 +102,17 @@ export class Ides {
     this.jupyterBuild = familyPaths(options.directory, 'jupyter').link
     this.rPaths = options.rPaths
     this.repositories = options.repositories
-    const { jupyterBuild, rPaths, repositories } = this
+    this.rserver = options.rserver
+    const { jupyterBuild, rPaths, repositories, rserver } = this
     const { directory: idesDirectory, teamsDirectory } = options
-    const installation = { jupyterBuild, rPaths, repositories, idesDirectory, teamsDirectory }
+    const installation = {
+      jupyterBuild,
+      rPaths,
+      repositories,
+      rserver,
+      idesDirectory,
+      teamsDirectory,
+    }
     this.#app = new App({ installation })
     this.#appInPod = new App({ installation, hasOwnNetwork: true })
     const { keepsOutput, gallery } = options
@@ -164,14 +175,16 @@ export class Ides {
   ): Promise<readonly LanguageVersion[]> {
     const versions = parseVersions(output)
     const lines = output.split('\n')
-    const hasServer = lines.includes(RSERVER_MARK)
-    const usesServer = this.#isInImage('rstudio', cluster)
-      ? hasServer
-      : await this.#rstudio.usesServer(hasServer)
-    if (usesServer) return versions
+    const mark = lines.map((line) => line.split('\t')).find(([word]) => word === RSERVER_MARK)
+    const scanned = mark && { version: parseServerVersion(mark[1] ?? '') }
+    const server = this.#isInImage('rstudio', cluster)
+      ? scanned
+      : await this.#rstudio.usedServer(scanned)
     const newest = newestR(lines.includes(R_LIBRARY))
+    const findProblem = (r: LanguageVersion) =>
+      server === undefined ? problemWithR(r, newest) : problemWithServer(r, server.version)
     return versions.map((version) => {
-      const rstudioProblem = version.language === 'r' ? problemWithR(version, newest) : undefined
+      const rstudioProblem = version.language === 'r' ? findProblem(version) : undefined
       return rstudioProblem === undefined ? version : { ...version, rstudioProblem }
     })
   }

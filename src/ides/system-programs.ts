@@ -49,20 +49,25 @@ export class SystemPrograms {
     return (await this.#all(name)).find((program) => isOutdated(name, program))
   }
 
-  async #all(name: BuiltInIde): Promise<readonly Program[]> {
-    const programs: Program[] = []
+  /** Returns the files of an IDE that every account of the server can run, in the order of the path. */
+  async files(name: BuiltInIde): Promise<readonly string[]> {
+    const files: string[] = []
     for (const directory of this.#directories) {
       const file = join(directory, COMMANDS[name])
-      if (await usableByAll(file)) programs.push(await this.program(file))
+      if (await usableByAll(file)) files.push(file)
+    }
+    return files
+  }
+
+  async #all(name: BuiltInIde): Promise<readonly Program[]> {
+    const programs: Program[] = []
+    for (const file of await this.files(name)) {
+      programs.push({ words: [file], binDirectory: null, version: await this.#version(file) })
     }
     return programs
   }
 
-  /** Returns the program in this file with its version, which is cached until the file changes. */
-  async program(file: string): Promise<Program> {
-    return { words: [file], binDirectory: null, version: await this.#version(file) }
-  }
-
+  /** Returns the version of a program, which is cached until its file changes. */
   async #version(file: string): Promise<string | null> {
     const { mtimeMs } = await stat(file)
     const key = `${file} ${mtimeMs}`

@@ -85,6 +85,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/rstudio/everyday': ['knitting', 'webApps'],
   'long/rstudio/open-ports': ['accounts', 'ss'],
   'long/rstudio/reports': ['knitting'],
+  'long/rstudio/site-options': ['accounts'],
   'long/server/many-': ['accounts'],
   'long/server/unit': ['systemd'],
   'long/services/tls': ['network'],

@@ -98,9 +98,9 @@ export const idesTable = z
     }),
     rserver: optionalPath({
       description:
-        'The program of RStudio Server 2024.12 or newer. Sessions then use only this server, and "atelier start" does not install RStudio.',
+        'The program of RStudio Server 2024.12 or newer. Sessions then use this server unless their image has its own, and "atelier start" does not install RStudio.',
       otherwise:
-        "rserver on the system's PATH or in /usr/lib/rstudio-server/bin, else the RStudio that Atelier installs",
+        "rserver on the system's PATH or in /usr/lib/rstudio-server/bin unless it is Posit Workbench's, else the RStudio that Atelier installs",
       example: '/opt/rstudio-server/bin/rserver',
     }),
   })

@@ -9,14 +9,15 @@ const SYSTEM_FOLDERS = new Set(['/usr/local/bin', '/usr/bin', '/bin'])
 /** What the environment of a session or job depends on. */
 export type EnvironmentContext = Pick<
   IdeContext,
-  'versions' | 'jupyterBuild' | 'rPaths' | 'repositories'
+  'versions' | 'jupyterBuild' | 'rPaths' | 'repositories' | 'rserver'
 >
 
-/** Returns the values for chosen-programs.sh, python-environment.sh and project-r.sh. A value is empty if there is no such thing. */
+/** Returns the values for chosen-programs.sh, python-environment.sh, project-r.sh and lent-quarto.sh. A missing thing has an empty value. */
 export function environmentValues({
   versions = {},
   jupyterBuild,
   rPaths,
+  rserver,
 }: EnvironmentContext): ShellValues {
   const { r } = versions
   // An environment is entered, so it needs no commands of ours.
@@ -36,6 +37,7 @@ export function environmentValues({
     GIVEN_R_ID: r?.id ?? '',
     GIVEN_R_PLACES: pathWords(rPaths?.paths ?? []),
     GIVEN_R_MODULES: shellWords(rPaths?.modules ?? []),
+    GIVEN_RSERVER: rserver ?? '',
     GIVEN_R_VERSION: r?.version ?? '',
     GIVEN_R_ENVIRONMENT:
       r?.source === 'conda' || r?.source === 'pixi' ? join(r.program, '../..') : '',

@@ -152,7 +152,7 @@ export const FOLDER_MARK = 'atelier-folder'
 /** The first word of each line with a language, a folder and the prefix or module of the version that runs there without a choice. */
 const AUTOMATIC_MARK = 'atelier-automatic'
 
-/** The line of a scan that says that RStudio Server is installed where the scan ran. */
+/** The first word of the line with the version of RStudio Server, if one is installed where the scan ran. */
 export const RSERVER_MARK = 'atelier-rserver'
 
 const TITLES: Readonly<Record<Language, string>> = { python: 'Python', r: 'R' }

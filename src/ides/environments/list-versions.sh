@@ -163,6 +163,6 @@ if [ -n "$rstudio_build" ]; then
   for library in "$rstudio_build"/env/lib/libatelier-r-*; do printf '%s\n' "${library##*/}"; done
   program=$(readlink -- "$rstudio_build/default-r")
   case "$program" in /*) ask_r other "${program%/*}" "$program" ;; esac
-  if [ -x /usr/lib/rstudio-server/bin/rserver ]; then echo atelier-rserver; fi
+  if [ -x /usr/lib/rstudio-server/bin/rserver ]; then printf 'atelier-rserver\t%s\n' "$(cat /usr/lib/rstudio-server/VERSION 2>/dev/null)"; fi
 fi
 exit 0

@@ -10,6 +10,8 @@ export interface RSession {
   readonly version: string | null
 }
 
+type ServerVersion = Pick<RServer, 'version'>
+
 export const RSTUDIO_IN_IMAGE: RSession = {
   kind: 'session',
   build: '/opt/atelier/ides/rstudio',
@@ -36,7 +38,7 @@ interface FinderDeps {
   readonly processor: string
 }
 
-/** Finds the RStudio for sessions. RStudio Server comes first, because it is newer and runs every R. */
+/** Finds the RStudio for sessions. RStudio Server comes first, because it is newer and runs newer Rs. */
 export class RStudioFinder {
   readonly #deps: FinderDeps
   readonly #server: RStudioServer
@@ -50,8 +52,9 @@ export class RStudioFinder {
   async find(): Promise<RServer | RSession | undefined> {
     const { directory, file, isInImages } = this.#deps
     const server = await this.#server.find()
-    if (server !== undefined || file !== undefined) return server
     const own = await readInstalled(directory, 'rstudio')
+    if (server !== undefined) return { ...server, ...(own && { buildForImages: own.build }) }
+    if (file !== undefined) return undefined
     if (own === undefined) return isInImages ? RSTUDIO_IN_IMAGE : undefined
     return { kind: 'session', build: own.build, version: own.installed.versions['rstudio'] ?? null }
   }
@@ -62,10 +65,14 @@ export class RStudioFinder {
     return found?.kind === 'session' && found !== RSTUDIO_IN_IMAGE ? found : undefined
   }
 
-  /** Returns whether sessions use RStudio Server. `isWhereTheyRun` counts only for images, which the node cannot read. */
-  async usesServer(isWhereTheyRun: boolean): Promise<boolean> {
+  /**
+   * Returns the RStudio Server that sessions use, if they use one. `scanned` is the one that a search has found where
+   * they run. It counts only for images, which the node cannot read.
+   */
+  async usedServer(scanned: ServerVersion | undefined): Promise<ServerVersion | undefined> {
     const found = await this.find()
-    return found === RSTUDIO_IN_IMAGE ? isWhereTheyRun : found?.kind === 'server'
+    if (found === RSTUDIO_IN_IMAGE) return scanned
+    return found?.kind === 'server' ? found : undefined
   }
 
   /** Explains why an installation by Atelier would not make a missing RStudio available. Returns undefined if it would. */

@@ -1,3 +1,4 @@
+import { dirname, join } from 'node:path'
 import { shellQuote } from '../../system/shell-quote.ts'
 import type { IdeContext, OwnProgram } from '../ide.ts'
 import { sessionScript } from '../session-script.ts'
@@ -5,11 +6,12 @@ import type { RSession } from './find-rstudio.ts'
 import { type FrontSettings, STATES } from './front/protocol.ts'
 import { SERVER_OPTIONS } from './front/server-options.ts'
 import type { RServer } from './rstudio-server.ts'
+import { STANDARD_SERVER } from './server-installation.ts'
 
-/** Where the packages of RStudio Server install it. An image for sessions may have it instead of Atelier's RStudio. */
-const STANDARD_SERVER = {
-  file: '/usr/lib/rstudio-server/bin/rserver',
-  rsession: '/usr/lib/rstudio-server/bin/rsession',
+/** The RStudio Server that an image for sessions may have instead of Atelier's RStudio. */
+const SERVER_IN_IMAGE = {
+  file: STANDARD_SERVER,
+  rsession: join(dirname(STANDARD_SERVER), 'rsession'),
   lacks: [],
 }
 
@@ -30,12 +32,17 @@ export function removalScript(sessionId: string): string {
   return `rm -rf -- "$HOME"/${shellQuote(`${STATES}/${sessionId}`)}`
 }
 
-function backendOf(rstudio: RServer | RSession): Pick<FrontSettings, 'server' | 'build'> {
+function backendOf(
+  rstudio: RServer | RSession,
+): Pick<FrontSettings, 'server' | 'build' | 'buildForImages'> {
   if (rstudio.kind === 'session') {
     const isInImage = rstudio.version === null
     // With the slash in a command line, an update keeps this build while the session runs.
-    return { build: `${rstudio.build}/`, ...(isInImage && { server: STANDARD_SERVER }) }
+    return { build: `${rstudio.build}/`, ...(isInImage && { server: SERVER_IN_IMAGE }) }
   }
-  const { file, rsession, options } = rstudio
-  return { server: { file, rsession, lacks: SERVER_OPTIONS.filter((name) => !options.has(name)) } }
+  const { file, rsession, options, buildForImages } = rstudio
+  return {
+    server: { file, rsession, lacks: SERVER_OPTIONS.filter((name) => !options.has(name)) },
+    ...(buildForImages !== undefined && { buildForImages: `${buildForImages}/` }),
+  }
 }

@@ -1,27 +1,21 @@
-import { access, constants, realpath, stat } from 'node:fs/promises'
+import { stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import type { Program } from '../ide.ts'
 import { readProgramOutput, type SystemPrograms, usableByAll } from '../system-programs.ts'
+import {
+  optionsIn,
+  problemWithOptions,
+  readServerInstallation,
+  type ServerInstallation,
+} from './server-installation.ts'
 
 /** An RStudio Server that can run sessions. */
-export interface RServer {
+export interface RServer extends Omit<ServerInstallation, 'isWorkbench'> {
   readonly kind: 'server'
-  readonly file: string
-  readonly version: string | null
   /** The supported options, without dashes. */
   readonly options: Pick<ReadonlySet<string>, 'has'>
-  /** The program next to it that runs R; null if it is elsewhere. */
-  readonly rsession: string | null
+  /** The RStudio that Atelier has installed, for images that hide this server and have none of their own. */
+  readonly buildForImages?: string
 }
-
-/** The options that private sessions need. RStudio Server has all of them since 2024.12. */
-const REQUIRED_OPTIONS = [
-  'secure-cookie-key-file',
-  'server-data-dir',
-  'database-config-file',
-  'www-root-path',
-  'www-socket',
-]
 
 /** Finds the RStudio Server of the system. Atelier uses it but does not install it. */
 export class RStudioServer {
@@ -40,43 +34,38 @@ export class RStudioServer {
 
   /** Returns the server that can run sessions, or undefined. */
   async find(): Promise<RServer | undefined> {
-    const found = await this.#installed()
-    return found !== undefined && isNewEnough(found) ? found : undefined
+    return (await this.#search()).server
   }
 
   /** Explains why an installed or configured server cannot run sessions. Returns undefined if there is none. */
   async problem(): Promise<string | undefined> {
-    const found = await this.#installed()
-    if (found === undefined) {
-      return this.#deps.file === undefined
-        ? undefined
-        : `ides.rserver is ${this.#deps.file}, which is not a program that every account can run.`
+    return (await this.#search()).problem
+  }
+
+  async #search(): Promise<{ server?: RServer; problem?: string }> {
+    const { file, system } = this.#deps
+    if (file === undefined) {
+      const all = (await system.files('rstudio')).map(readServerInstallation)
+      const open = all.find(({ isWorkbench }) => !isWorkbench)
+      if (open !== undefined) return this.#check(open)
+      if (all[0] === undefined) return {}
+      return {
+        problem: `${all[0].file} belongs to Posit Workbench, so sessions do not use it unless ides.rserver names it.`,
+      }
     }
-    if (isNewEnough(found)) return undefined
-    return `The installed RStudio Server (${found.version ?? 'unknown version'}) does not support private sockets. Sessions need 2024.12 or newer.`
+    if (await usableByAll(file)) return this.#check(readServerInstallation(file))
+    if (this.#isInImages) return { server: serverInImage(file) }
+    return {
+      problem: `ides.rserver is ${file}, which is not a program that every account can run.`,
+    }
   }
 
-  async #installed(): Promise<RServer | undefined> {
-    const program = await this.#program()
-    if (program === undefined) return this.#inImage()
-    const { words, version } = program
-    const [file] = words
-    const [options, rsession] = await Promise.all([this.#optionsOf(file), rsessionBeside(file)])
-    return { kind: 'server', file, version, options, rsession }
-  }
-
-  /** Returns the server of a container image. Its options are unknown, because it cannot run here. */
-  #inImage(): RServer | undefined {
-    const file = this.#deps.file
-    if (!this.#isInImages || file === undefined) return undefined
-    const rsession = join(dirname(file), 'rsession')
-    return { kind: 'server', file, version: null, options: { has: () => true }, rsession }
-  }
-
-  async #program(): Promise<Program | undefined> {
-    const file = this.#deps.file
-    if (file === undefined) return this.#deps.system.find('rstudio')
-    return (await usableByAll(file)) ? this.#deps.system.program(file) : undefined
+  async #check(installation: ServerInstallation): Promise<{ server?: RServer; problem?: string }> {
+    const { file, version, rsession } = installation
+    const options = await this.#optionsOf(file)
+    const problem = problemWithOptions(installation, options)
+    if (problem !== undefined) return { problem }
+    return { server: { kind: 'server', file, version, options, rsession } }
   }
 
   async #optionsOf(file: string): Promise<ReadonlySet<string>> {
@@ -92,25 +81,10 @@ export class RStudioServer {
   }
 }
 
-/** Parses the options in the help of a program that uses Boost: one per line, with two dashes. */
-export function optionsIn(help: string): ReadonlySet<string> {
-  return new Set(
-    [...help.matchAll(/^\s*(?:-\w \[ )?--([a-z][a-z0-9-]*)/gm)].map(([, name = '']) => name),
-  )
-}
-
-function isNewEnough({ options }: RServer): boolean {
-  return REQUIRED_OPTIONS.every((name) => options.has(name))
-}
-
-async function rsessionBeside(file: string): Promise<string | null> {
-  const rsession = join(dirname(await realpath(file)), 'rsession')
-  try {
-    await access(rsession, constants.X_OK)
-    return rsession
-  } catch {
-    return null
-  }
+/** Returns the server of a container image. Its options are unknown, because it cannot run here. */
+function serverInImage(file: string): RServer {
+  const rsession = join(dirname(file), 'rsession')
+  return { kind: 'server', file, version: null, options: { has: () => true }, rsession }
 }
 
 async function askOptions(file: string): Promise<ReadonlySet<string>> {

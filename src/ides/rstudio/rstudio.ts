@@ -9,6 +9,7 @@ import type {
   Probe,
 } from '../ide.ts'
 import { z } from 'zod'
+import type { Reader } from '../protections.ts'
 import type { RSession } from './find-rstudio.ts'
 import { STATUS_PATH } from './front/protocol.ts'
 import { removalScript, rstudioScript } from './rstudio-script.ts'
@@ -16,7 +17,12 @@ import type { RServer } from './rstudio-server.ts'
 
 type RStudioDeps = Omit<IdeDeps, 'find'> & { readonly find: () => Promise<RServer | RSession> }
 
-const frontStatus = z.object({ busy: z.boolean(), savedBytes: z.number().nullable() })
+const frontStatus = z.object({
+  busy: z.boolean(),
+  savedBytes: z.number().nullable(),
+  // The fronts of releases up to 0.4.0 lack this field.
+  ignoredOptions: z.array(z.string()).optional(),
+})
 
 /** RStudio behind the front of its session (`front/`), with or without RStudio Server. The proxy removes the prefix. */
 export class RStudio implements Ide {
@@ -86,6 +92,12 @@ async function statusOf(probe: Probe, signal: AbortSignal): Promise<z.infer<type
   // A session that release 0.1.0-early.1 or 0.1.0-early.2 started has no front.
   if (status !== 200) return { busy: false, savedBytes: null }
   return frontStatus.parse(JSON.parse(body))
+}
+
+/** Returns a sentence for each line of the site's rsession.conf that a session ignores. */
+export async function ignoredOptions(read: Reader): Promise<readonly string[]> {
+  const status = await read(STATUS_PATH)
+  return status === undefined ? [] : (frontStatus.parse(JSON.parse(status)).ignoredOptions ?? [])
 }
 
 /** Requests that pages send without user activity: the long poll, the renewal of the sign-in, the state, and checks for changed files. */

@@ -44,6 +44,19 @@ export function problemWithR(
   return r.static ? 'RStudio needs an R that was built with --enable-R-shlib' : undefined
 }
 
+/** Says in a clause why this version of RStudio Server cannot run this R. Returns undefined if it can, or is unknown. */
+export function problemWithServer(
+  r: { version: string },
+  serverVersion: string | null,
+): string | undefined {
+  const isOlder = (version: string, other: string) =>
+    version.localeCompare(other, 'en', { numeric: true }) < 0
+  if (serverVersion === null || isOlder(r.version, '4.6')) return undefined
+  return isOlder(serverVersion, '2026.04')
+    ? `RStudio Server ${serverVersion} runs R only up to 4.5, and newer ones need 2026.04`
+    : undefined
+}
+
 /** Returns the library that rsession must preload for this version of R; empty if it needs none. */
 export function preloadFor(version: string): string {
   return seriesOf(version) === NEWEST_R ? R_LIBRARY : ''

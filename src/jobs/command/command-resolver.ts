@@ -10,7 +10,7 @@ const RUNNER = new URL('../scripts/run-notebook.py', import.meta.url)
 interface CommandResolverDeps {
   readonly homeOf: (user: string) => Promise<string>
   readonly versions: Pick<Versions, 'choose'>
-  readonly ides: Pick<Ides, 'jupyter' | 'jupyterBuild' | 'rPaths' | 'repositories'>
+  readonly ides: Pick<Ides, 'jupyter' | 'jupyterBuild' | 'rPaths' | 'repositories' | 'rserver'>
   readonly texts: Pick<JobTexts, 'get'>
   /** Returns the commands that are currently allowed. */
   readonly commands: () => AllowedCommands
@@ -41,6 +41,7 @@ export class CommandResolver {
       jupyterBuild: this.#deps.ides.jupyterBuild,
       rPaths: this.#deps.ides.rPaths,
       repositories: this.#deps.ides.repositories,
+      rserver: this.#deps.ides.rserver,
       text: await this.#deps.texts.get(job.textDigest),
       ...(job.kind === 'notebook' && {
         notebooks: {

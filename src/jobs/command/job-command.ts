@@ -46,6 +46,7 @@ export interface JobContext {
   readonly jupyterBuild?: string
   readonly rPaths?: EnvironmentContext['rPaths']
   readonly repositories?: EnvironmentContext['repositories']
+  readonly rserver?: EnvironmentContext['rserver']
   /** The text of the job's file as it was submitted. */
   readonly text?: Buffer | undefined
   /** For notebooks only: Jupyter, and the Python program that runs a notebook with it. */
@@ -62,7 +63,17 @@ export interface JobContext {
  */
 export function jobCommand(
   job: CommandedJob,
-  { home, versions, commands, jupyterBuild, rPaths, repositories, text, notebooks }: JobContext,
+  {
+    home,
+    versions,
+    commands,
+    jupyterBuild,
+    rPaths,
+    repositories,
+    rserver,
+    text,
+    notebooks,
+  }: JobContext,
 ): JobCommand {
   const { id, kind, script, args, batch } = job
   const environment = { ...batch?.applied?.environment, ...job.environment, [JOB_ID_VARIABLE]: id }
@@ -75,6 +86,7 @@ export function jobCommand(
     versions,
     rPaths,
     repositories,
+    rserver,
     textBytes: text?.length,
     submittedAt: job.createdAt,
     schedule: job.schedule ?? undefined,

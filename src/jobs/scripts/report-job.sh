@@ -51,6 +51,6 @@ case "$document" in
     take_turn "$stem"
     choose_file "$document"
     export ATELIER_REPORT_NAME="${stem##*/}" ATELIER_PAGE_PREFIX="$page_prefix"
-    run Rscript "$scratch/render.R" "$file" "$rstudio_build/env/bin" "$@" 8<&- 9<&-
+    run Rscript "$scratch/render.R" "$file" "$pandoc_folder" "$@" 8<&- 9<&-
     ;;
 esac

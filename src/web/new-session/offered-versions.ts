@@ -43,16 +43,13 @@ export function offeredVersions(
     : { options: found.map(versionOption), note: null }
 }
 
-/**
- * If only one R works, Atelier's RStudio uses it without a choice, because the search also finds the R that it was installed
- * with. RStudio Server, for which no R is missing, only looks in the PATH.
- */
+/** Offers even the only R that works if it is outside the PATH, because RStudio Server would not find it. */
 function rstudioRs(found: readonly VersionView[]): VersionOffer {
   if (found.length === 0) return { options: [], note: 'No R was found.' }
   const usable = found.filter(({ rstudioProblem }) => rstudioProblem === undefined)
   const notes = whyMissing(found)
   const [only] = usable
-  if (only !== undefined && usable.length === 1 && (!only.outsidePath || notes.length > 0)) {
+  if (only !== undefined && usable.length === 1 && !only.outsidePath) {
     const use =
       notes.length === 0 ? `${only.label} is the only version.` : `RStudio uses ${only.label}.`
     return { options: [], note: [use, ...notes].join(' ') }

@@ -9,10 +9,16 @@ import { dataDirectory } from '../../fixtures/atelier.ts'
 import { placeRServer } from '../../fixtures/sessions/rserver.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 
-const OLD_SERVER = '#!/bin/sh\n[ "$1" = --version ] && echo 2023.06.1\n'
+const OLD_SERVER = '#!/bin/sh\necho "  --www-port arg"\n'
+const SERVERS = {
+  old: { version: '2023.06.1' },
+  new: { version: '2026.01.1+403' },
+  current: { version: '2026.04.0+526' },
+  workbench: { version: '2026.04.0+526.pro2', isWorkbench: true },
+}
 
 interface Machine {
-  readonly server?: 'new' | 'old'
+  readonly server?: keyof typeof SERVERS
   readonly isNamed?: boolean
   readonly hasBuild?: boolean
   readonly isInImages?: boolean
@@ -23,7 +29,7 @@ async function machine(t: Test, given: Machine) {
   const { server, isNamed, hasBuild, isInImages = false, processor = 'x64' } = given
   const directory = await dataDirectory(t)
   const path = join(directory, 'bin')
-  if (server !== undefined) await placeRServer(directory)
+  if (server !== undefined) await placeRServer(directory, SERVERS[server])
   if (server === 'old') await writeFile(join(path, 'rserver'), OLD_SERVER)
   if (hasBuild) {
     await mkdir(join(directory, '.rstudio-abcdef'))
@@ -46,7 +52,13 @@ const IMAGE = { kind: 'session', build: '/opt/atelier/ides/rstudio' }
 
 for (const [what, given, expected] of [
   ['the build', { hasBuild: true }, BUILD],
-  ['RStudio Server instead of the build', { hasBuild: true, server: 'new' }, SERVER],
+  [
+    'RStudio Server instead of the build',
+    { hasBuild: true, server: 'new' },
+    { ...SERVER, buildForImages: BUILD.build },
+  ],
+  ["the build instead of Workbench's server", { hasBuild: true, server: 'workbench' }, BUILD],
+  ["Workbench's server if it is named", { server: 'workbench', isNamed: true }, SERVER],
   ['the build instead of a server that is too old', { hasBuild: true, server: 'old' }, BUILD],
   ['the build of the images', { isInImages: true }, IMAGE],
   ['the named server of the images', { isInImages: true, isNamed: true }, SERVER],
@@ -61,6 +73,7 @@ for (const [what, given, expected] of [
 for (const [what, given, message, installs] of [
   ['nothing is installed', {}, /^It is not installed/, true],
   ['the server is too old', { server: 'old' }, /\(2023\.06\.1\).*2024\.12 or newer/, true],
+  ['there is only Workbench', { server: 'workbench' }, /Workbench.*ides\.rserver/, true],
   ['the named server is too old', { server: 'old', isNamed: true, hasBuild: true }, /2023/, false],
   ['the named server is missing', { isNamed: true, hasBuild: true }, /^ides\.rserver is /, false],
   ['the processor has no build', { processor: 'arm64' }, /x86-64.*arm64.*RStudio Server/, false],
@@ -80,11 +93,14 @@ const SCAN = [
   scanned('4.4.3', 'shared'),
   scanned('4.3.1', 'static'),
   scanned('4.5.0', 'shared'),
+  scanned('4.6.0', 'shared'),
   scanned('4.10.0', 'shared'),
 ].join('')
-const WITH_SERVER = `${SCAN}atelier-rserver\n`
+const WITH_SERVER = `${SCAN}atelier-rserver\t2026.06.0+242\n`
+const WITH_OLDER_SERVER = `${SCAN}atelier-rserver\t2025.09.2+418\n`
 const LIMITED = ['3.6.0', '4.4.3']
-const ALL = ['3.5.3', '3.6.0', '4.4.3', '4.3.1', '4.5.0', '4.10.0']
+const UP_TO_4_5 = ['3.5.3', '3.6.0', '4.4.3', '4.3.1', '4.5.0']
+const ALL = [...UP_TO_4_5, '4.6.0', '4.10.0']
 
 for (const [what, given, output, usable] of [
   ['the build runs only some Rs', { hasBuild: true }, SCAN, LIMITED],
@@ -94,7 +110,14 @@ for (const [what, given, output, usable] of [
     WITH_SERVER,
     LIMITED,
   ],
-  ['RStudio Server runs every R', { hasBuild: true, server: 'new' }, SCAN, ALL],
+  ['RStudio Server 2026.04 runs every R', { hasBuild: true, server: 'current' }, SCAN, ALL],
+  ['an earlier RStudio Server runs no R 4.6', { server: 'new' }, SCAN, UP_TO_4_5],
+  [
+    'an image with an earlier one runs no R 4.6',
+    { isInImages: true },
+    WITH_OLDER_SERVER,
+    UP_TO_4_5,
+  ],
   ['an image with the build runs only some Rs', { isInImages: true }, SCAN, LIMITED],
   ['an image with RStudio Server runs every R', { isInImages: true }, WITH_SERVER, ALL],
 ] as const) {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { Ides } from '../../../src/ides/ides.ts'
-import { optionsIn } from '../../../src/ides/rstudio/rstudio-server.ts'
+import { optionsIn } from '../../../src/ides/rstudio/server-installation.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { placeRServer } from '../../fixtures/sessions/rserver.ts'
 
@@ -46,10 +46,11 @@ t.test('finds RStudio Server, or says what to install', async (t) => {
   const wrong = new Ides({ directory, path: '', rserver: join(directory, 'none'), log })
   t.match(await statusOf(wrong), { state: 'missing', message: /ides\.rserver is .*none/ })
 
-  await writeFile(
-    rserver,
-    '#!/bin/sh\n[ "$1" = --version ] && exec echo 2023.06.1+524\nprintf "  --www-root-path arg\\n"\n',
-  )
+  await writeFile(rserver, '#!/bin/sh\nexit 1\n')
+  t.match(await statusOf(there), { state: 'missing', message: /does not start.*rserver --help$/ })
+
+  await writeFile(join(directory, 'VERSION'), '2023.06.1+524\n')
+  await writeFile(rserver, '#!/bin/sh\necho "  --www-root-path arg"\n')
   t.match(await statusOf(there), {
     state: 'missing',
     message: /\(2023\.06\.1\+524\) does not support .* 2024\.12 or newer/,

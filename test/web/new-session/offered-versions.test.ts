@@ -103,4 +103,7 @@ t.test('the only R can be chosen if sessions would not find it in the PATH', asy
     const { options } = offeredVersions(ide, 'r', [{ ...r('4.4'), outsidePath: true }])
     t.strictSame(options, [{ value: '4.4', label: 'R 4.4' }], ide)
   }
+  const tooNew = { ...r('4.6'), rstudioProblem: 'it needs 4.5' }
+  const { options } = offeredVersions('rstudio', 'r', [tooNew, { ...r('4.5'), outsidePath: true }])
+  t.strictSame(options, [{ value: '4.5', label: 'R 4.5' }], 'also beside one that is too new')
 })

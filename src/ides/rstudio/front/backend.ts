@@ -26,8 +26,18 @@ export interface BackendDeps {
   readonly log: (line: string) => void
   /** Reports that R has ended unexpectedly. RStudio Server tells its page itself. */
   readonly onCrash: (isKilled: boolean) => void
-  /** Writes the files through which this rsession starts, with `more` in its environment. */
-  readonly prepare: (rsession: string | null, more?: Environment) => RunFiles
+  /** Writes the files through which this rsession starts. */
+  readonly prepare: (start: RSessionStart) => Promise<RunFiles>
+}
+
+/** How a backend starts rsession. */
+export interface RSessionStart {
+  /** The program; null if its place is unknown. */
+  readonly rsession: string | null
+  /** The variables with which rsession finds R. */
+  readonly rVariables: Environment
+  /** What to add to the environment of the session. */
+  readonly variables?: Environment
 }
 
 /** The maximum length of a unix socket's path, in bytes. */

@@ -4,7 +4,8 @@ import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { shellQuote } from '../../../system/shell-quote.ts'
 import { SESSION_MARK } from '../../environments/used-programs.ts'
-import { newestRIn, preloadFor, problemWithR } from '../usable-r.ts'
+import { readServerInstallation } from '../server-installation.ts'
+import { newestRIn, preloadFor, problemWithR, problemWithServer } from '../usable-r.ts'
 import type { BackendDeps } from './backend.ts'
 import type { Environment } from './protocol.ts'
 
@@ -13,7 +14,8 @@ const QUESTION = `writeLines(c("", "atelier", as.character(getRversion()), R.hom
 
 /**
  * Returns the variables with which rsession runs the R in PATH, which is the chosen one if the user has chosen one. If
- * rsession cannot run that R, the default of the build takes its place, also in terminals. Throws if neither works.
+ * rsession cannot run that R, the default of the build takes its place, also in terminals. Throws if neither works,
+ * or if the R of one of the site's images does not.
  */
 export async function environmentOfR(
   build: string,
@@ -21,6 +23,12 @@ export async function environmentOfR(
 ): Promise<Environment> {
   const inPath = await askR('R', build, environment)
   if (typeof inPath === 'object') return inPath
+  if (environment['ATELIER_IMAGE']) {
+    // The node's R would not fit the packages of the image.
+    throw new Error(
+      `${inPath} Choose an image with an R that fits, or one with its own RStudio Server.`,
+    )
+  }
   const link = join(build, 'default-r')
   const program = existsSync(link) ? realpathSync(link) : link
   const fallback = await askR(program, build, environment)
@@ -58,29 +66,60 @@ async function lastingCopy(folder: string, env: Environment): Promise<string> {
   )
 }
 
-/** Returns the variables for this R, or a sentence that says why rsession cannot run it. */
+/**
+ * Returns the R in PATH for the RStudio Server `file`, with its variables if it works. Otherwise the server reports the
+ * problem, or finds an R itself. Throws if the server is too old for this R.
+ */
+export async function findServerR(
+  file: string,
+  environment: Environment,
+): Promise<{ readonly program: string | null; readonly variables: Environment }> {
+  const folders = environment['PATH']?.split(':') ?? []
+  const program = folders.map((each) => join(each, 'R')).find((each) => existsSync(each)) ?? null
+  const r = program === null ? undefined : await describeR(program, environment)
+  const problem = r && problemWithServer(r, readServerInstallation(file).version)
+  if (r !== undefined && problem !== undefined) {
+    throw new Error(
+      `The R of this session is ${r.version}, but ${problem}. Choose an older R, or ask an administrator for a newer RStudio Server.`,
+    )
+  }
+  return { program, variables: r?.variables ?? {} }
+}
+
+/** Returns the variables for this R, or a sentence that says why the build's rsession cannot run it. */
 async function askR(
   program: string,
   build: string,
   environment: Environment,
 ): Promise<Environment | string> {
+  const r = await describeR(program, environment)
+  if (r === undefined) return `The command ${program} does not exist or does not work.`
+  const { version, home, variables } = r
+  const problem = problemWithR({ version }, newestRIn(build))
+  if (problem !== undefined) return `${problem}, but ${program} is ${version}.`
+  if (!existsSync(join(home, 'lib/libR.so'))) return `R in ${home} was built without libR.so.`
+  return { ...variables, ATELIER_PRELOAD: preloadFor(version) }
+}
+
+/** Runs an R to find out its version, its home and the variables with which rsession loads it. Returns undefined if it fails. */
+async function describeR(
+  program: string,
+  environment: Environment,
+): Promise<{ version: string; home: string; variables: Environment } | undefined> {
   const args = ['--vanilla', '--slave', '-e', QUESTION]
   const env = { ...environment, R_DEFAULT_PACKAGES: 'NULL' }
   const output = await promisify(execFile)(program, args, { env }).catch(() => undefined)
   const answer = output?.stdout.split('\natelier\n')[1]
-  if (answer === undefined) return `The command ${program} does not exist or does not work.`
+  if (answer === undefined) return undefined
   const [version = '', home = '', share, include, doc, libraries] = answer.split('\n')
-  const problem = problemWithR({ version }, newestRIn(build))
-  if (problem !== undefined) return `${problem}, but ${program} is ${version}.`
-  if (!existsSync(join(home, 'lib/libR.so'))) return `R in ${home} was built without libR.so.`
-  return {
+  const variables = {
     R_HOME: home,
     R_SHARE_DIR: share,
     R_INCLUDE_DIR: include,
     R_DOC_DIR: doc,
     LD_LIBRARY_PATH: [join(home, 'lib'), libraries].filter(Boolean).join(':'),
-    ATELIER_PRELOAD: preloadFor(version),
     RSTUDIO_DEFAULT_R_VERSION: version,
     RSTUDIO_DEFAULT_R_VERSION_HOME: home,
   }
+  return { version, home, variables }
 }

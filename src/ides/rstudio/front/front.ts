@@ -1,7 +1,8 @@
 import { once } from 'node:events'
-import { chmodSync, existsSync, rmSync } from 'node:fs'
+import { chmodSync, rmSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
-import type { Backend, BackendDeps } from './backend.ts'
+import type { RSessionStart } from './backend.ts'
+import { chooseInImage, chooseOnHost } from './choose-rstudio.ts'
 import { respondWithRetry, sendJson } from './forward.ts'
 import { ownSession } from './own-session.ts'
 import { respondToTrustRequest, pageScript, SCRIPT_PATH, TRUST_PATH } from './page.ts'
@@ -17,6 +18,8 @@ import { startServer } from './server-process.ts'
 import { writeRunFiles } from './run-files.ts'
 import { SessionState } from './session-state.ts'
 import { SavedWorkspace } from './saved-workspace.ts'
+import { readSiteOptions } from './site-options-files.ts'
+import { checkSiteOptions } from './site-options.ts'
 
 /** The exit code if R could not save its workspace (EX_IOERR of sysexits.h). */
 const NOT_SAVED = 74
@@ -26,6 +29,8 @@ interface FrontContext {
   readonly settings: FrontSettings
   /** The folder that RStudio opens at the first start of the session. */
   readonly folder: string
+  /** The folder with the host's files if the session runs in an image, else empty. */
+  readonly hostRoot: string
   readonly environment: Environment
   /** Aborted when the session must stop. */
   readonly stop: AbortSignal
@@ -38,7 +43,7 @@ interface FrontContext {
  * RStudio cannot start.
  */
 export async function runFront(context: FrontContext): Promise<number> {
-  const { settings, folder, environment, stop, log } = context
+  const { settings, folder, hostRoot, environment, stop, log } = context
   const { ATELIER_DIRECTORY: directory = '', ATELIER_SOCKET: socket = '' } = environment
   const state = new SessionState({ ...settings, environment, log })
   const isNew = state.open(folder)
@@ -46,8 +51,15 @@ export async function runFront(context: FrontContext): Promise<number> {
   const lost = workspace.recover()
   const r = new RProcess(directory)
   const parts = { ...settings, directory, state, stop, log }
-  const prepare = (rsession: string | null, more: Environment = {}) => {
-    const start = { rsession, environment: { ...environment, ...more } }
+  let ignoredOptions: readonly string[] = []
+  const prepare = async ({ rsession, rVariables, variables }: RSessionStart) => {
+    const { values: siteOptions, ignored } = await checkSiteOptions(
+      readSiteOptions(environment, hostRoot),
+      { rsession, environment: { ...environment, ...rVariables }, directory, log },
+    )
+    ignoredOptions = ignored
+    for (const sentence of ignored) log(sentence)
+    const start = { rsession, siteOptions, environment: { ...environment, ...variables } }
     const files = writeRunFiles({ ...parts, ...start, folder: isNew ? folder : undefined })
     workspace.forgetVariables(files.ephemeral)
     workspace.backUp()
@@ -57,7 +69,11 @@ export async function runFront(context: FrontContext): Promise<number> {
   const onCrash = (isKilled: boolean) => {
     crash = { at: Date.now(), isKilled, restoresFrom: workspace.savedAt() }
   }
-  const backend = await startBackend(settings, { ...parts, environment, prepare, onCrash })
+  const deps = { ...parts, environment, prepare, onCrash }
+  const chosen = hostRoot === '' ? chooseOnHost(settings) : await chooseInImage(settings, deps)
+  const backend = await ('server' in chosen
+    ? startServer(chosen.server, deps)
+    : ownSession(chosen.build, deps))
 
   const savedBytes = workspace.progress()
   let isEnding = false
@@ -70,6 +86,7 @@ export async function runFront(context: FrontContext): Promise<number> {
       working: state.property('working-dir') || folder,
       start: /^[~/].*/.exec(state.property('project') ?? '')?.[0] ?? folder,
     },
+    ignoredOptions,
   })
   const script = pageScript(settings)
   const respond: RequestListener = (request, response) => {
@@ -107,11 +124,4 @@ export async function runFront(context: FrontContext): Promise<number> {
   if (workspace.finish({ hasWork })) return stop.aborted ? 0 : exitCode
   log('R could not save its workspace. Check whether the home directory is full.')
   return NOT_SAVED
-}
-
-function startBackend({ server, build }: FrontSettings, deps: BackendDeps): Promise<Backend> {
-  if (server !== undefined && existsSync(server.file)) return startServer(server, deps)
-  if (build !== undefined && existsSync(build)) return ownSession(build, deps)
-  const places = [server?.file, build].filter((place) => place !== undefined).join(' or ')
-  throw new Error(`This host has no ${places}. An administrator must install RStudio here.`)
 }

@@ -2,7 +2,7 @@
 import { runFront } from './front.ts'
 import type { FrontSettings } from './protocol.ts'
 
-const [settings = '', folder = ''] = process.argv.slice(2)
+const [settings = '', folder = '', hostRoot = ''] = process.argv.slice(2)
 const { ATELIER_NODE_OPTIONS: nodeOptions, ...environment } = process.env
 const stop = new AbortController()
 for (const name of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) process.on(name, () => stop.abort())
@@ -14,6 +14,7 @@ process.stderr.on('error', () => {})
 runFront({
   settings: JSON.parse(settings) as FrontSettings,
   folder,
+  hostRoot,
   environment: { ...environment, ...(nodeOptions && { NODE_OPTIONS: nodeOptions }) },
   stop: stop.signal,
   log: (line) => void process.stderr.write(`${line}\n`),

@@ -52,11 +52,16 @@ export async function ownSession(build: string, deps: BackendDeps): Promise<Back
   const socketPath = join(sockets, `${username}-d`)
   checkSocketPath(socketPath)
   mkdirSync(sockets, { recursive: true, mode: 0o700 })
-  const files = deps.prepare(join(rstudio, 'bin/rsession'), {
-    ...(await environmentOfR(build, deps)),
-    RS_SESSION_TMP_DIR: sockets,
-    RSTUDIO_LIMIT_RPC_CLIENT_UID: String(uid),
-    RSTUDIO_MINIMUM_USER_ID: '0',
+  const rVariables = await environmentOfR(build, deps)
+  const files = await deps.prepare({
+    rsession: join(rstudio, 'bin/rsession'),
+    rVariables,
+    variables: {
+      ...rVariables,
+      RS_SESSION_TMP_DIR: sockets,
+      RSTUDIO_LIMIT_RPC_CLIENT_UID: String(uid),
+      RSTUDIO_MINIMUM_USER_ID: '0',
+    },
   })
   const args = [
     '--program-mode=server',

@@ -1,6 +1,9 @@
 // What nodes and the front of an RStudio session agree on. A session outlives upgrades of the nodes, so only add to the status.
 
-/** The settings of the front, which it gets as JSON in its first argument. The second one is the folder to open. */
+/**
+ * The settings of the front, which it gets as JSON in its first argument. The second one is the folder to open. In an
+ * image, the third one is the folder with the host's files.
+ */
 export interface FrontSettings {
   readonly sessionId: string
   /** The path of the session without a trailing slash: `/s/<id>`. */
@@ -10,6 +13,8 @@ export interface FrontSettings {
   readonly server?: ServerSettings
   /** The folder of the RStudio that Atelier installed. */
   readonly build?: string
+  /** Like `build`, but only for a session in an image that has no RStudio Server. */
+  readonly buildForImages?: string
 }
 
 export interface ServerSettings {
@@ -35,6 +40,8 @@ export interface FrontStatus {
   readonly crash: Crash | null
   /** R's working directory, and the folder whose startup files R has read. Either may begin with `~`. */
   readonly folders: { readonly working: string; readonly start: string }
+  /** A sentence for each line of the site's rsession.conf that has no effect. */
+  readonly ignoredOptions: readonly string[]
 }
 
 /** An unexpected end of R. Times are in ms since 1970. */

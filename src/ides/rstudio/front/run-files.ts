@@ -11,6 +11,7 @@ import { programText } from '../../../system/program-text.ts'
 import { shellQuote } from '../../../system/shell-quote.ts'
 import type { Environment } from './protocol.ts'
 import type { SessionState } from './session-state.ts'
+import { siteConfig } from './site-options-files.ts'
 
 /** The files of one run of a session, in its private folder. */
 export interface RunFiles {
@@ -37,6 +38,9 @@ RMARKDOWN_MATHJAX_PATH RS_INITIAL_PROJECT RS_INITIAL_WD RS_RPOSTBACK_PATH RSTUDI
 /** The files in the site's configuration that a session replaces or cannot read. */
 const OWN_CONFIG = ['rstudio-prefs.json', 'session-rpc-key', 'secure-cookie-key']
 
+/** The key of rsession.conf that lists the ephemeral variables. */
+const EPHEMERAL = 'session-ephemeral-env-vars'
+
 interface RunDeps {
   readonly home: string
   /** The private folder of the session. */
@@ -45,17 +49,19 @@ interface RunDeps {
   readonly environment: Environment
   /** The folder to open; undefined if R continues where it was. */
   readonly folder: string | undefined
+  /** The site's values for rsession.conf, as `CheckedOptions` has them. */
+  readonly siteOptions: ReadonlyMap<string, string>
   readonly state: Pick<SessionState, 'folder'>
   readonly log: (line: string) => void
 }
 
 /** Writes what rsession needs besides its command line, for RStudio Server and the front alike. */
 export function writeRunFiles(deps: RunDeps): RunFiles {
-  const { directory, rsession, state } = deps
+  const { directory, rsession, siteOptions, state } = deps
   const folder = join(directory, 'rstudio')
   const config = join(folder, 'xdg', 'rstudio')
   mkdirSync(config, { recursive: true, mode: 0o700 })
-  const write = (name: string, text: string, mode = 0o600) => {
+  const write = (name: string, text: string | Buffer, mode = 0o600) => {
     writeFileSync(join(folder, name), text, { mode })
     return join(folder, name)
   }
@@ -71,15 +77,18 @@ export function writeRunFiles(deps: RunDeps): RunFiles {
   }
   write('environment', exportLines(environment))
   if (deps.folder !== undefined) write('first-start', exportLines(firstStart(deps.folder, deps)))
-  const ephemeral = [...Object.keys(environment).filter(isShellName), ...SET_BY_RSTUDIO]
-  const options = [
+  const names = [...Object.keys(environment), ...(siteOptions.get(EPHEMERAL)?.split(':') ?? [])]
+  const ephemeral = [...names.filter(isShellName), ...SET_BY_RSTUDIO]
+  const options = new Map([
+    ...siteOptions,
     // Atelier stops idle sessions itself, for all IDEs.
-    'session-timeout-minutes=0',
-    `session-ephemeral-env-vars=${ephemeral.join(':')}`,
+    ['session-timeout-minutes', '0'],
+    [EPHEMERAL, ephemeral.join(':')],
     // Hides RStudio's button to sign out, because users sign in to Atelier.
-    'show-user-identity=0',
-  ]
-  const sessionConfig = write('rsession.conf', `${options.join('\n')}\n`)
+    ['show-user-identity', '0'],
+  ])
+  const lines = [...options].map(([key, value]) => `${key}=${value}\n`)
+  const sessionConfig = write('rsession.conf', Buffer.from(lines.join(''), 'latin1'))
   const start = rsession === null ? null : program('rsession')
   return { folder, config, rsession: start, sessionConfig, environment, ephemeral }
 }
@@ -108,12 +117,6 @@ function writeConfig(config: string, terminal: string, { environment, log }: Run
     terminal_track_environment: false,
   }
   writeFileSync(join(config, 'rstudio-prefs.json'), JSON.stringify(ours))
-}
-
-/** Returns the folder in which RStudio would look for the site's configuration. */
-function siteConfig({ RSTUDIO_CONFIG_DIR: named, XDG_CONFIG_DIRS: all = '' }: Environment): string {
-  const folders = all.split(':').flatMap((each) => (each === '' ? [] : [join(each, 'rstudio')]))
-  return named ?? folders.find((each) => existsSync(each)) ?? '/etc/rstudio'
 }
 
 /** Returns the variables with which R opens the project in a folder, or else makes the folder its working directory. */

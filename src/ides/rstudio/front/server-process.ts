@@ -1,11 +1,12 @@
 import { spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
 import { constants, userInfo } from 'node:os'
 import { join } from 'node:path'
 import type { Duplex } from 'node:stream'
 import { type Backend, type BackendDeps, checkSocketPath } from './backend.ts'
+import { findServerR } from './choose-r.ts'
 import { forward, tryConnect } from './forward.ts'
 import type { ServerSettings } from './protocol.ts'
 import { serverOptions } from './server-options.ts'
@@ -19,7 +20,9 @@ export async function startServer(server: ServerSettings, deps: BackendDeps): Pr
   const socketPath = join(directory, 'rserver.sock')
   checkSocketPath(join(data, 'rstudio-rserver/session-server-rpc.socket'))
   checkSocketPath(join(data, 'rstudio-rsession', `${user}-d`))
-  const { folder, config, environment, rsession, sessionConfig } = deps.prepare(server.rsession)
+  const { program: r, variables: rVariables } = await findServerR(server.file, deps.environment)
+  const files = await deps.prepare({ rsession: server.rsession, rVariables })
+  const { folder, config, environment, rsession, sessionConfig } = files
   const write = (file: string, text: string) => writeFileSync(file, text, { mode: 0o600 })
   for (const each of [data, join(folder, 'database')]) mkdirSync(each, { mode: 0o700 })
   // With the same key, an open page stays signed in when the session starts again.
@@ -27,8 +30,6 @@ export async function startServer(server: ServerSettings, deps: BackendDeps): Pr
   write(join(folder, 'database.conf'), `provider=sqlite\ndirectory=${join(folder, 'database')}\n`)
   // The versions 2026.05 to 2026.07 exit if they find only the key of root (rstudio#18255).
   write(join(config, 'session-rpc-key'), randomBytes(32).toString('hex'))
-  const folders = environment['PATH']?.split(':') ?? []
-  const r = folders.map((each) => join(each, 'R')).find((file) => existsSync(file)) ?? null
   const options = serverOptions({
     user,
     prefix,

@@ -9,6 +9,7 @@ import {
   installCommand,
   whyBroken,
 } from '../../../ides/install/installed.ts'
+import { ignoredOptions } from '../../../ides/rstudio/rstudio.ts'
 import { ownCommand } from '../../../system/own-command.ts'
 import { failed, ok, warning, type Check, type Finding } from '../check.ts'
 import type { DoctorContext } from '../doctor-context.ts'
@@ -22,7 +23,7 @@ import {
   withSession,
   type ProbeSession,
 } from './probe-session.ts'
-import { missingProtections } from './protections.ts'
+import { missingProtections, sessionReader } from './protections.ts'
 
 const UPGRADE =
   'Configure the load balancer to forward WebSockets: HTTP/1.1 and the headers Upgrade and Connection. There are examples in nginx/.'
@@ -101,11 +102,17 @@ async function open(context: DoctorContext, ide: BuiltInIde, title: string, sess
   const leftOut = await leftOutChanges(ide, browser, { url, keepsOutput })
   const unprotected = await missingProtections(ide, browser, url)
   const problems = [unprotected, leftOut].filter((each) => each !== undefined)
-  if (problems.length === 0) return well(path === undefined ? 'opens' : 'opens with a WebSocket')
-  return warning(
-    `${says}. ${problems.join(' ')}`,
-    `${ADVICE[familyOf(ide)]}: ${installCommand(ide)}`,
-  )
+  if (problems.length > 0) {
+    return warning(
+      `${says}. ${problems.join(' ')}`,
+      `${ADVICE[familyOf(ide)]}: ${installCommand(ide)}`,
+    )
+  }
+  const ignored = ide === 'rstudio' ? await ignoredOptions(sessionReader(browser, url)) : []
+  if (ignored.length > 0) {
+    return warning(`${says}. ${ignored.join(' ')}`, 'Correct or remove these lines.')
+  }
+  return well(path === undefined ? 'opens' : 'opens with a WebSocket')
 }
 
 const PAGES: Partial<Record<BuiltInIde, string>> = { jupyterlab: 'lab', 'jupyter-notebook': 'tree' }

@@ -21,11 +21,15 @@ export async function missingProtections(
   browser: Pick<Browser, 'send'>,
   url: string,
 ): Promise<string | undefined> {
-  const read: Reader = async (path) => {
+  return describeMissing(await CHECKS[ide](sessionReader(browser, url)))
+}
+
+/** Returns a function that reads the paths of the session at `url`. */
+export function sessionReader(browser: Pick<Browser, 'send'>, url: string): Reader {
+  return async (path) => {
     const { status, body } = await browser.send('GET', url + path.slice(1))
     return status === 200 ? body : undefined
   }
-  return describeMissing(await CHECKS[ide](read))
 }
 
 async function checkJupyter(read: Reader, path: string): Promise<Protections> {
