@@ -107,8 +107,12 @@ async function testOptions(
   const file = join(directory, 'rsession-test.conf')
   const text = options.map(({ key, value }) => `${key}=${value}\n`).join('')
   writeFileSync(file, text, { encoding: 'latin1', mode: 0o600 })
-  // The variable keeps the errors out of RStudio's log in the home.
-  const env = { ...environment, RS_LOGGER_TYPE: 'stderr' }
+  // As in rsession.sh, because rsession cannot load R 4.5 without that library.
+  const preload = [environment['ATELIER_PRELOAD'], environment['LD_PRELOAD']]
+    .filter(Boolean)
+    .join(':')
+  // The logger keeps the errors out of RStudio's log in the home.
+  const env = { ...environment, LD_PRELOAD: preload, RS_LOGGER_TYPE: 'stderr' }
   const error = await new Promise<Error | null>((resolve) => {
     execFile(rsession, ['--test-config', `--config-file=${file}`], { env }, resolve)
   })
