@@ -16,6 +16,7 @@ set -eu
 . "$ATELIER_RUNTIME/ides/environments/lasting-commands.sh"
 . "$ATELIER_RUNTIME/ides/ssh/offer-ssh.sh"
 . "$ATELIER_RUNTIME/ides/team-links.sh"
+. "$ATELIER_RUNTIME/launcher/plugins/kit/start/hidden-path.sh"
 
 # Shows a message in the session's log, and at the start of each new terminal.
 tell() { printf '%s\n' "$1" | tee -a "$ATELIER_DIRECTORY/notice" >&2; }
@@ -27,6 +28,7 @@ find_folder() {
   # Beside the start, because the file server of the teams may not respond.
   if [ -n "$GIVEN_TEAMS" ]; then (link_teams "$home" >/dev/null </dev/null &); fi
   if [ "$folder" != "$home" ] && [ ! -d "$folder" ]; then
+    if atelier_explain_hidden_path "$folder" >&2; then exit 1; fi
     echo "The folder $folder does not exist, or you cannot access it. Opening the home directory instead." >&2
     folder=$home
   fi
@@ -72,6 +74,7 @@ enter_session_environment() {
   offer_repositories
   share_renv_library "$folder"
   choose_session_environment
+  limit_borrowed_python "$1"
   prepare_beside
   export ATELIER_CHOSEN_IN ATELIER_SHELL_VENV="${VIRTUAL_ENV:-}"
   export ATELIER_ENVIRONMENT="$environment" ATELIER_R_ENVIRONMENT="$r_environment"

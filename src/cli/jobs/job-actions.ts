@@ -51,7 +51,12 @@ export async function submitJob(
   const job = await new OwnJobs({ client: clients.api.waitingUpTo(SUBMIT_MS) }).submit(body, text)
   if (job.maintenance) context.stderr.write(`${maintenanceText(job)}\n`)
   const ofSession = context.environment['ATELIER_PROGRAMS']
-  if (ofSession !== undefined) {
+  const image = context.environment['ATELIER_IMAGE']
+  if (image !== undefined && job.options?.image == null) {
+    context.stderr.write(
+      `atelier: Warning: The job runs outside the image of this session. To run it there, add --image ${image}.\n`,
+    )
+  } else if (ofSession !== undefined) {
     const preview = await fetchPreview(clients.api, body)
     const notes = [
       ...programNotes(preview.items, parseUsedPrograms(ofSession, SESSION_MARK)),

@@ -70,7 +70,9 @@ if [ "$language" = r ]; then set -- --slave --no-init-file -e "$(sed '/^#/d' "$A
 if [ -z "$environment" ]; then find_notebook_environment; fi
 # shellcheck disable=SC3013
 if ! [ "$untrusted" -ef "$ATELIER_CHOSEN_IN" ]; then report_untrusted; fi
-if is_in_container && is_for_other_system "$passed_over"; then report_once "$offer"; fi
+if [ "$language" = python ] && is_in_container && { is_for_other_system "$passed_over" || is_borrowed_python; }; then
+  export ATELIER_KERNEL_WARNING="$offer"
+fi
 if ! may_run .; then
   export ATELIER_UNTRUSTED=yes
   if [ "$language" = r ]; then skip_r_startup_files && set -- --no-restore "$@"; fi

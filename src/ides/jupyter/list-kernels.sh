@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Writes a kernel for each known environment into the session's folder, and removes the others. In its description,
 # `metadata.atelier.prefix` is the path of the environment. kernels.ts gives the values.
-. "$ATELIER_RUNTIME/ides/environments/python/known-environments.sh"
+. "$ATELIER_RUNTIME/ides/environments/python/lost-python.sh"
 # shellcheck source=/dev/null
 . "$ATELIER_DIRECTORY/values"
 home=$GIVEN_HOME
@@ -51,6 +51,7 @@ known_environments | head -n 200 | {
   while IFS= read -r place; do
     case "$place" in *[[:cntrl:]]*) continue ;; esac
     if [ ! -x "$place/bin/python3" ]; then continue; fi
+    if is_in_container && may_run "$place" && (has_lost_python "$place"); then continue; fi
     kernel_name "$place"
     write_kernel "$place" "$kernels/$kernel"
     written="$written $kernel"

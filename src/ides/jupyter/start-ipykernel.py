@@ -6,7 +6,7 @@
 # code, so there the template's packages with such code also come from the template.
 #
 # ATELIER_KERNELS is the folder of the templates. ATELIER_KERNEL_STEP is set for an early kernel (early_kernel.py), and
-# ATELIER_UNTRUSTED in a folder whose code must not run unasked.
+# ATELIER_UNTRUSTED in a folder whose code must not run unasked. The first cell shows ATELIER_KERNEL_WARNING.
 # ruff: noqa: E402
 import sys
 # Python puts the folder of this file or the working folder first, and neither must replace a module.
@@ -49,15 +49,19 @@ if step:
     with open(os.path.dirname(__file__) + "/atelier_jupyter/await_launch.py", "rb") as file:
         exec(compile(file.read(), file.name, "exec"), early)
     early["await_launch"](int(step), import_kernel)
-if not os.environ.pop("ATELIER_UNTRUSTED", None):
+is_untrusted, warning = bool(os.environ.pop("ATELIER_UNTRUSTED", None)), os.environ.pop("ATELIER_KERNEL_WARNING", None)
+if not is_untrusted and not warning:
     sys.exit(import_kernel().launch_new_instance())
 
-# IPython imports modules such as storemagic from the notebook's folder. Here that folder counts only from the first cell on.
-app = import_kernel().IPKernelApp.instance(ignore_cwd=True)
+# IPython imports modules such as storemagic from the notebook's folder. An untrusted folder counts only from the first cell on.
+app = import_kernel().IPKernelApp.instance(ignore_cwd=is_untrusted)
 app.initialize()
-def add_folder(*_):
-    app.shell.events.unregister("pre_run_cell", add_folder)
-    app.ignore_cwd = False
-    app.init_path()
-app.shell.events.register("pre_run_cell", add_folder)
+def before_first_cell(*_):
+    app.shell.events.unregister("pre_run_cell", before_first_cell)
+    if is_untrusted:
+        app.ignore_cwd = False
+        app.init_path()
+    if warning:
+        print("Atelier:", warning, file=sys.stderr)
+app.shell.events.register("pre_run_cell", before_first_cell)
 app.start()

@@ -5,6 +5,8 @@
 set -eu
 
 . ./messages.sh
+. ../../launcher/plugins/kit/start/hidden-path.sh
+if [ ! -e "$1" ] && problem=$(atelier_explain_hidden_path "$1"); then give_up 127 "$problem"; fi
 . ./submitted-text.sh
 . ./check-directives.sh
 
@@ -90,6 +92,7 @@ enter_job_environment() {
       report_skipped
     fi
   fi
+  limit_borrowed_python "$2"
   if [ "$2" = kernel ]; then prepare_beside; else prepare_for_job "$1"; fi
   if [ -n "$environment" ]; then enter_environment "$state"; else add_python_command; fi
   lend_pip_module

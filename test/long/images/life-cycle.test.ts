@@ -2,6 +2,7 @@ import { renameSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import type { JobJson } from '../../../src/api/jobs/job-json.ts'
+import { auditEntries } from '../../fixtures/audit.ts'
 import { BUILT_PROGRAM, startTestCluster } from '../../fixtures/cluster.ts'
 import { makeAccount } from '../../fixtures/identity/accounts.ts'
 import { jobNow } from '../../fixtures/jobs/jobs.ts'
@@ -91,6 +92,15 @@ await t.test('"Run again" takes the current version, or keeps the digest', async
   t.strictSame([await again(''), await again('?sameImage=true')], ['two', 'one'])
 })
 
+await t.test(
+  "a Python script does not run the server's Python in an image that has none",
+  async (t) => {
+    const { job, output } = await bench.run('borrowed.py', 'print("ran")', IN_IMAGE)
+    t.equal(job.exitCode, 127)
+    t.match(output, 'There is no Python')
+  },
+)
+
 await t.test('a schedule runs in the current version', async (t) => {
   const request = { script: bench.write('nightly.sh', VERSION), ...IN_IMAGE }
   const body = { cron: '0 3 1 1 *', timeZone: 'UTC', request }
@@ -143,11 +153,17 @@ await t.test('work waits with a reason while its node lacks the image', async (t
 })
 
 await t.test('the audit log has each change of an image', async (t) => {
-  const paths = ['/api/v1/images', '/api/v1/images/tools/update', '/api/v1/images/tools']
-  const log = await until(async () => {
-    const response = await bench.user.fetch('/api/v1/audit?action=admin.request')
-    const text = await response.text()
-    return text.includes('DELETE') && text
-  })
-  for (const path of paths) t.match(log, `${path}"`)
+  const entries = await auditEntries(bench.user, { action: 'admin.request' }, 5)
+  t.strictSame(
+    entries.map(({ details }) =>
+      [details['operation'], details['name'], details['result']].join(' '),
+    ),
+    [
+      'addImage tools 201',
+      'addImage  IMAGE_EXISTS',
+      'updateImage tools 200',
+      'removeImage tools 204',
+      'addImage tools 201',
+    ],
+  )
 })

@@ -1,7 +1,8 @@
-import { readdirSync } from 'node:fs'
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import t from 'tap'
+import type { SessionResponse } from '../../fixtures/api.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
 import { BUILT_PROGRAM, startTestCluster } from '../../fixtures/cluster.ts'
 import { BY_PASSWORD, makePamService } from '../../fixtures/identity/pam-service.ts'
@@ -130,25 +131,61 @@ await t.test('an environment of the server is not used, and one of the image is'
   t.strictSame([fitting.output, fitting.job.warnings], [`${home}/project/.venv\n`, undefined])
 })
 
+await t.test('a folder that the image does not show is named', async (t) => {
+  const folder = `/srv/${account.name}`
+  mkdirSync(folder, { mode: 0o755 })
+  t.teardown(() => rmSync(folder, { recursive: true }))
+  writeFileSync(`${folder}/hidden.sh`, 'true', { mode: 0o644 })
+  const message = `The image science does not show ${folder}`
+  t.match((await image.run('in.sh', 'true', { workingDirectory: folder })).job.reason, message)
+  const script = { script: `${folder}/hidden.sh`, workingDirectory: home }
+  t.match((await image.run('in.sh', 'true', script)).output, message)
+  t.match((await user.start('jupyterlab', 'Failed', { ...IN_IMAGE, folder })).logTail, message)
+})
+
 await t.test('a notebook runs as a job', async (t) => {
   const cell = 'import sys; open("notebook.txt", "w").write(sys.prefix)'
   t.equal((await image.run('cells.ipynb', notebookText([cell]))).job.exitCode, 0)
   t.equal((await asUser('cat notebook.txt')).stdout, '/opt/conda')
 })
 
-await t.test('RStudio runs the R of the image', async (t) => {
-  const browser = await openBrowser(t)
-  await browser.signIn(user)
-  const session = await user.start('rstudio', 'Active', IN_IMAGE)
-  const rstudio = await RStudioPage.open(browser.page, user, session)
-  t.equal(
-    await rstudio.value('.libPaths()[1]'),
-    `${home}/.local/share/atelier/images/science/R/4.5`,
-  )
-  await browser.page.goto('about:blank')
-  await user.request('DELETE', `/api/v1/sessions/${session.id}`)
-  t.equal((await user.untilState(session.id, 'Stopped')).reason, 'You stopped it.')
-})
+await t.test(
+  'the dialog starts RStudio with the R of the image, which leaves out unknown options',
+  async (t) => {
+    await asUser(`mkdir site; printf 'unknown-key=0\\ncopilot-enabled=0\\n' >site/rsession.conf
+    printf '\\nexport RSTUDIO_CONFIG_DIR=~/site\\n' >>.bash_profile`)
+    const browser = await openBrowser(t)
+    await browser.signIn(user)
+    const { page } = browser
+    await page.goto(user.address)
+    await page.getByRole('button', { name: 'New session' }).first().click()
+    const dialog = page.getByRole('dialog')
+    await dialog.getByRole('radio', { name: 'RStudio' }).press('Space')
+    await dialog.getByLabel('Container image').selectOption('science')
+    await dialog.getByText('Python and R are those of the image science.').waitFor()
+    await browser.screenshot(page, 'image-dialog')
+    const created = page.waitForResponse(
+      (response) =>
+        response.url().endsWith('/api/v1/sessions') && response.request().method() === 'POST',
+    )
+    await dialog.getByRole('button', { name: 'Start session' }).click()
+    await created
+    const { body } = await user.request<{ items: SessionResponse[] }>('GET', '/api/v1/sessions')
+    const session = await user.untilState(
+      body.items.find(({ ide }) => ide === 'rstudio')?.id ?? '',
+      'Active',
+    )
+    for (const other of page.context().pages()) if (other !== page) await other.close()
+    const rstudio = await RStudioPage.open(browser.page, user, session)
+    t.equal(
+      await rstudio.value('.libPaths()[1]'),
+      `${home}/.local/share/atelier/images/science/R/4.5`,
+    )
+    await browser.page.goto('about:blank')
+    await user.request('DELETE', `/api/v1/sessions/${session.id}`)
+    t.equal((await user.untilState(session.id, 'Stopped')).reason, 'Stopped by its owner.')
+  },
+)
 
 await t.test("VS Code and the site's apps start", async (t) => {
   const vscode = await user.start('vscode', 'Active', IN_IMAGE)
@@ -165,8 +202,26 @@ await t.test(
     const kernel = await startKernel(user, session.url)
     t.equal(await kernel.run('import sys; kept = sys.prefix; print(kept)'), '/opt/conda\n')
     const terminal =
-      '!bash --rcfile $ATELIER_DIRECTORY/bashrc -ic "type -P python3 R; atelier --version" 2>/dev/null'
+      '!bash --rcfile $ATELIER_DIRECTORY/bashrc -ic "type -P python3 R; printenv VIRTUAL_ENV R_LIBS; atelier --version" 2>/dev/null'
     t.match(await kernel.run(terminal), /^\/opt\/conda\/bin\/python3\s+\/usr\/bin\/R\s+\d+\.\d+/)
+    await asUser('mkdir old; /usr/bin/python3 -m venv --without-pip old/.venv')
+    const notebook = {
+      path: 'old/a.ipynb',
+      name: 'a.ipynb',
+      type: 'notebook',
+      kernel: { name: 'python3' },
+    }
+    const { body } = await user.request<{ kernel: { id: string } }>(
+      'POST',
+      `${session.url}api/sessions`,
+      notebook,
+    )
+    const ofProject = openKernel(user, session.url, body.kernel.id)
+    t.match(
+      await ofProject.run('pass'),
+      `Atelier: The Python environment ${home}/old/.venv is not used`,
+    )
+    t.equal(await ofProject.run('pass'), '')
     t.equal((await imageCommand(node, 'remove', 'science')).code, 0)
     await node.kill()
     await node.change(BUILT_PROGRAM)

@@ -66,4 +66,12 @@ use_container_python() {
   unset ATELIER_HOST_ROOT
 }
 
+# In one of the site's own images, only notebooks borrow the host's Python, because the digest does not pin it. $1 is `kernel`
+# for them.
+limit_borrowed_python() {
+  is_borrowed_python || return 0
+  # shellcheck disable=SC2034 # For the caller.
+  if [ "$1" = kernel ]; then tell "$offer"; else environment=; fi
+}
+
 use_container_python

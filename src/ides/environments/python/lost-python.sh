@@ -25,6 +25,12 @@ has_lost_python() {
 
 is_in_container() { [ -n "${ATELIER_IN_CONTAINER:-}" ]; }
 
+# Returns whether `environment` is the server's Python in one of the site's images (container-python.sh), and sets `offer`.
+is_borrowed_python() {
+  [ -n "${ATELIER_IMAGE:-}" ] && [ "$environment" = "${ATELIER_MIRRORED_BUILD:-}/kernel" ] || return 1
+  offer="The image $ATELIER_IMAGE has no Python, so notebooks in Python run that of the server."
+}
+
 # Returns whether $1 is an environment that this image should use but cannot, and sets `offer`. A rebuild would break it elsewhere.
 is_for_other_system() {
   { [ "$1" = "$environment" ] || [ "$1" = "$passed_over" ]; } && [ -O "$1" ] && has_lost_python "$1" || return 1
@@ -65,11 +71,6 @@ report_lost_pythons() {
       if needs_rebuild "$place"; then printf '%s\n' "$offer" && tell "$offer"; fi
     done >"$1" &
   )
-}
-
-# Adds the message $1 to those of report_lost_pythons, unless it is among them.
-report_once() {
-  grep -qxF -- "$1" "$ATELIER_DIRECTORY/broken-environments" 2>/dev/null || printf '%s\n' "$1" >>"$ATELIER_DIRECTORY/broken-environments"
 }
 
 # Reports the environment that a job uses or should use, if it needs a rebuild.

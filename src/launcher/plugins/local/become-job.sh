@@ -6,6 +6,7 @@
 #
 # Descriptor 3 takes the reason why the job cannot start, unless the disk is full. job-command.ts sets the numbered variables.
 . ../kit/start/start.sh
+. ../kit/start/hidden-path.sh
 . ./images/image-variables.sh
 
 each() {
@@ -35,6 +36,7 @@ esac
 if [ ! -x "$ATELIER_DIRECTORY/." ]; then
   atelier_refuse "$LOGNAME has no access to $ATELIER_DIRECTORY. An administrator must allow access to each directory above it (chmod o+x)."
 fi
+if [ ! -e "$1" ] && ATELIER_LINE=$(atelier_explain_hidden_path "$1"); then atelier_refuse "$ATELIER_LINE"; fi
 atelier_require_directory "$1"
 printf 'prepared\n\n' >&3 2>/dev/null
 atelier_start "$1"

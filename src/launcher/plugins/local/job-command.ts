@@ -5,7 +5,7 @@ import { LOGIN_VARIABLE } from '../../../system/pam/job-login.ts'
 import { programText, withValues } from '../../../system/program-text.ts'
 import { invalidVariable, startValues, variableEntry } from '../kit/start/start-script.ts'
 import type { JobImage } from './images/job-image.ts'
-import { HOST_ROOT, runtimeConfig } from './images/runtime-config.ts'
+import { HOST_ROOT, READ_VARIABLES, runtimeConfig } from './images/runtime-config.ts'
 import { type DrainKind, drainWords } from './output-drain.ts'
 
 /** A program with its arguments and its complete environment. */
@@ -77,21 +77,15 @@ export function jobCommand(job: {
   const { umask, homeMarker, pam } = login
   const confine = ['/bin/sh', fileURLToPath(new URL('confine-job.sh', import.meta.url))]
   const drain = drainWords(job.drain ?? 'plain', account)
-  const script = `eval "$${SCRIPT_VARIABLE}"`
+  const script = `${image ? READ_VARIABLES : ''}eval "$${SCRIPT_VARIABLE}"`
   // An image may not show the folder of the marker.
   const marker = image && homeMarker ? HOST_ROOT + homeMarker : (homeMarker ?? '')
-  const args = ['job', workingDirectory, marker, command.exe, ...command.args]
+  const start = ['/bin/sh', '-c', script, 'job', workingDirectory, marker]
+  const args = [...drain.asAccount, ...start, command.exe, ...command.args]
   const hasGroups = pam !== undefined
-  const onServer = [
-    ...(become ? asAccount(account, hasGroups) : []),
-    ...drain.asAccount,
-    '/bin/sh',
-    '-c',
-    script,
-    ...args,
-  ]
+  const onServer = [...(become ? asAccount(account, hasGroups) : []), ...args]
   return {
-    ...(image && { runtimeConfig: runtimeConfig({ ...image, directory, account, script, args }) }),
+    ...(image && { runtimeConfig: runtimeConfig({ ...image, directory, account, args }) }),
     exe: '/bin/sh',
     args: [
       fileURLToPath(new URL('start-job.sh', import.meta.url)),
@@ -99,7 +93,7 @@ export function jobCommand(job: {
       ...drain.asLauncher,
       ...(become && pam ? [...pam.program, 'open', pam.service, account.name] : []),
       ...confine,
-      ...(image ? [...drain.asAccount, ...intoImage(image, account, hasGroups)] : onServer),
+      ...(image ? intoImage(image, account, hasGroups) : onServer),
     ],
     environment: {
       PATH: DEFAULT_PATH,

@@ -57,6 +57,8 @@ const GPUS = 'gpus'
 const CONFINED = 'confined'
 /** What the OCI runtime reads for a job in an image. */
 const RUNTIME_CONFIG = 'config.json'
+/** The process id of the job's first program in its image, which that runtime writes. */
+const PROGRAM = 'program'
 /** The file for the reason why a job cannot start. */
 const TROUBLE = 'trouble'
 /** Enough for any reason. The account can write to this file for a moment, so its size is not trusted. */
@@ -166,6 +168,11 @@ export class JobDirectory {
 
   configureRuntime(config: object): void {
     this.#write(RUNTIME_CONFIG, JSON.stringify(config))
+  }
+
+  /** Returns the process id of the job's first program in its image, once that has started. */
+  readProgram(): number | undefined {
+    return Number(this.#read(PROGRAM)) || undefined
   }
 
   track(folder: string | undefined): void {

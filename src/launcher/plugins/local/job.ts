@@ -255,6 +255,7 @@ export class LocalJob {
         this.#become({ statusMessage })
       }
       this.#noteAlive()
+      await this.#sweepImage(leader)
       return this.#trim()
     }
     const { killRequested } = this.#record
@@ -324,14 +325,27 @@ export class LocalJob {
     this.#deps.confinement.remove()
   }
 
-  /** Asks each process to end. The OCI runtime is left out, because it would forward the signal as a second one. */
+  /** Asks each process to end. The OCI runtime would forward the signal as a second one. */
   async #terminate(): Promise<void> {
+    if (this.#record.image === undefined)
+      return signalAll(this.#processFinder(), ['SIGTERM', 'SIGCONT'])
+    await signalAll(this.#finderWithoutRuntime(), ['SIGTERM'])
+    await signalAll(this.#processFinder(), ['SIGCONT'])
+  }
+
+  /** Ends what the program of an image has left in the background, because the runtime reports its exit code only afterwards. */
+  async #sweepImage(leader: Leader): Promise<void> {
+    const pid = this.#record.image === undefined ? undefined : this.#deps.directory.readProgram()
+    if (pid === undefined) return
+    const runtime = readStat(pid)?.parent
+    if (runtime !== undefined && readStat(runtime)?.parent === leader.pid) return
+    await sweep(this.#finderWithoutRuntime(), 'SIGTERM')
+  }
+
+  #finderWithoutRuntime(): FindProcesses {
     const find = this.#processFinder()
-    if (this.#record.image === undefined) return signalAll(find, ['SIGTERM', 'SIGCONT'])
-    const isRuntime = ({ parent, command }: Process) =>
-      parent === this.#leader()?.pid && command === RUNTIME
-    await signalAll(() => find().filter((process) => !isRuntime(process)), ['SIGTERM'])
-    await signalAll(find, ['SIGCONT'])
+    const leader = this.#leader()?.pid
+    return () => find().filter(({ parent, command }) => parent !== leader || command !== RUNTIME)
   }
 
   async #sweep(first: 'SIGTERM' | 'SIGKILL'): Promise<void> {

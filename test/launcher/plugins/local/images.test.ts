@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import t from 'tap'
 import { parseDriverLibraries } from '../../../../src/launcher/plugins/local/images/gpu-driver.ts'
 import {
@@ -17,7 +18,8 @@ t.test('a job takes the variables of its image, but not those of its own account
     'ATELIER_TOKEN=x',
     'a.b=1',
   ]
-  t.strictSame(imageVariables(entries, false), {
+  const { ATELIER_IMAGE_CHOICES: _, ...variables } = imageVariables(entries, false)
+  t.strictSame(variables, {
     PATH: '/opt/conda/bin',
     A: 'b=c',
     ATELIER_HOST_ROOT: '/.atelier-host',
@@ -39,6 +41,22 @@ t.test(
       '/lib/libcuda.so.1',
       '/lib/libnvidia-ml.so.1',
     ])
+  },
+)
+
+t.test(
+  "after the startup files, the image's own choice of an environment counts again",
+  async (t) => {
+    const { ATELIER_IMAGE_CHOICES: choices } = imageVariables(
+      ["VIRTUAL_ENV=/opt/it's $here"],
+      false,
+    )
+    const env = { VIRTUAL_ENV: '/login', R_LIBS: '/login', ATELIER_IMAGE_LIBRARIES: '/own' }
+    const script = `${choices}; echo "$VIRTUAL_ENV <$R_LIBS> $R_LIBS_USER"`
+    t.equal(
+      execFileSync('/bin/sh', ['-c', script], { env, encoding: 'utf8' }),
+      "/opt/it's $here <> /own/R/%v\n",
+    )
   },
 )
 

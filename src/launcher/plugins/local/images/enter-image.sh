@@ -42,7 +42,7 @@ rm image/variables
 # crun refuses a server that has both versions of cgroups, although it manages none here. The job is in its cgroups already.
 if [ -e /sys/fs/cgroup/unified/cgroup.procs ]; then umount --lazy /sys/fs/cgroup/unified; fi
 
-set -- "$runtime" --root image/state --cgroup-manager=disabled run --no-new-keyring --preserve-fds 2 job
+set -- "$runtime" --root image/state --cgroup-manager=disabled run --pid-file program --no-new-keyring --preserve-fds 2 job
 # shellcheck disable=SC2086
 [ "$groups" = keep ] || set -- setpriv --groups "$(printf '%s\n' $ids | paste -s -d ,)" "$@"
 exec "$@"

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { findProgram } from '../../../../system/find-program.ts'
+import { shellQuote } from '../../../../system/shell-quote.ts'
 import {
   imageFolder,
   parseImageReference,
@@ -18,6 +19,13 @@ export const RUNTIME = 'crun'
 const DEFAULT_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
 /** The variables that describe the image's own account or host. */
 const NOT_OF_IMAGE = /^(HOME|USER|LOGNAME|SHELL|HOSTNAME|PWD|ATELIER_.*)$/
+/** The variables that choose an installation of Python or R, or its packages. */
+const CHOICES =
+  'VIRTUAL_ENV CONDA_PREFIX CONDA_DEFAULT_ENV CONDA_SHLVL PYTHONHOME R_HOME R_LIBS R_LIBS_SITE'.split(
+    ' ',
+  )
+const USE_LIBRARIES =
+  'export PYTHONUSERBASE="$ATELIER_IMAGE_LIBRARIES/python" R_LIBS_USER="$ATELIER_IMAGE_LIBRARIES/R/%v"'
 
 /** Where the plugin finds images, and what they show of the server. */
 export interface ImageSettings {
@@ -85,5 +93,15 @@ export function imageVariables(
     PATH: hasGpuDriver ? `${path}:${GPU_DRIVER}` : path,
     ...(hasGpuDriver && { LD_LIBRARY_PATH: libraries ? `${libraries}:${GPU_DRIVER}` : GPU_DRIVER }),
     ATELIER_HOST_ROOT: HOST_ROOT,
+    ATELIER_IMAGE_CHOICES: choiceCommands(variables),
   }
+}
+
+/** Returns the shell commands that choose the image's Python and R again, after the startup files of a login or a terminal. */
+function choiceCommands(variables: Readonly<Record<string, string>>): string {
+  const commands = CHOICES.map((name) => {
+    const value = variables[name]
+    return value === undefined ? `unset ${name}` : `export ${name}=${shellQuote(value)}`
+  })
+  return [...commands, USE_LIBRARIES].join('; ')
 }

@@ -1,7 +1,7 @@
 import { basename, relative } from 'node:path'
 import type { Account } from '../../../../system/accounts/accounts.ts'
 
-/** Where an image shows all files of the server, for container-python.sh. */
+/** Where an image shows all files of the server, for container-python.sh. hidden-path.sh has this path too. */
 export const HOST_ROOT = '/.atelier-host'
 /** Where an image shows the server's libraries and programs for GPUs. */
 export const GPU_DRIVER = '/.atelier-gpu'
@@ -20,15 +20,14 @@ export const SERVER_PATHS: readonly string[] = [
   '/etc/krb5.conf',
 ]
 
-/** Reads the variables of enter-image.sh. */
-const READ_VARIABLES = 'eval "$(cat <&4)"; exec 4<&-; '
+/** The shell commands that read the variables of enter-image.sh. */
+export const READ_VARIABLES = 'eval "$(cat <&4)"; exec 4<&-; '
 
 interface RuntimeRequest {
   /** The job's directory. */
   readonly directory: string
   readonly account: Pick<Account, 'uid' | 'gid'>
-  /** A program for sh, and its arguments. */
-  readonly script: string
+  /** The program of the image, and its arguments. */
   readonly args: readonly string[]
   /** The paths of the server that the job sees. */
   readonly paths: readonly string[]
@@ -41,14 +40,14 @@ interface RuntimeRequest {
  * job keeps the cgroups, limits, network and process ids of the server, so the plugin manages it like any other.
  */
 export function runtimeConfig(request: RuntimeRequest): object {
-  const { directory, account, script, args, paths, driverFiles } = request
+  const { directory, account, args, paths, driverFiles } = request
   const own = `${directory}/image`
   return {
     ociVersion: '1.0.2',
     root: { path: `${own}/root`, readonly: true },
     process: {
       user: { uid: account.uid, gid: account.gid },
-      args: ['/bin/sh', '-c', READ_VARIABLES + script, ...args],
+      args,
       env: ['PATH=/usr/local/bin:/usr/bin:/bin'],
       cwd: '/',
       capabilities: { bounding: [], effective: [], inheritable: [], permitted: [], ambient: [] },
