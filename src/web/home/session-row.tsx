@@ -46,6 +46,7 @@ export function SessionRow({
     session.cluster == null && session.options?.gpus != null && !isFinal(session.state)
   const about = [
     ...(session.name === null ? [] : [ideTitle(session)]),
+    ...(session.options?.image ? [`image ${session.options.image}`] : []),
     // In another cluster, the node only manages the session.
     ...(session.cluster == null
       ? []

@@ -6,6 +6,8 @@ export interface VersionScope {
   readonly folder: string
   /** True for a container image, or for another Launcher cluster than the one whose versions are listed. */
   readonly isElsewhere?: boolean
+  /** One of the site's images, whose Python and R always run. */
+  readonly image?: string | undefined
   readonly isRstudio?: boolean
 }
 

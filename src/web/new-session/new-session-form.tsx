@@ -12,7 +12,7 @@ import { PathField } from '../jobs/new/path-field.tsx'
 import { problemsByField } from '../jobs/new/problems-by-field.ts'
 import { NO_CHOICE, RESOURCE_FIELDS } from '../resources/resource-draft.ts'
 import { ResourceFields } from '../resources/resource-fields.tsx'
-import { runsElsewhere, useResources } from '../resources/use-resources.ts'
+import { runsElsewhere, siteImageOf, useResources } from '../resources/use-resources.ts'
 import { useSettings } from '../settings/use-settings.ts'
 import { DialogButtons } from '../shell/buttons.tsx'
 import { Hint } from '../shell/texts.ts'
@@ -45,6 +45,7 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
     folder,
     isSession: true,
     isElsewhere: runsElsewhere(resources),
+    image: siteImageOf(resources),
     isRstudio: chosen === 'rstudio',
   })
   const create = useCreateSession()

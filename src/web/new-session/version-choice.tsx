@@ -36,6 +36,16 @@ export interface VersionsChoice {
   /** The versions to start with; null for the default of the account. */
   readonly wanted: Readonly<Record<Language, string | null>>
   readonly remember: () => void
+  /** The image that decides instead. */
+  readonly image?: string
+}
+
+const NO_VERSIONS: VersionsChoice = {
+  languages: [],
+  isLoading: false,
+  error: null,
+  wanted: { python: null, r: null },
+  remember: () => {},
 }
 
 /**
@@ -69,6 +79,7 @@ export function useVersionChoice(
     const automatic = automaticLabel(language, versions ?? [], place)
     return { language, ...offer, automatic, value, choose }
   })
+  if (place.image !== undefined) return { ...NO_VERSIONS, image: place.image }
   const [python, r] = languages.map(({ value }) => (value === '' ? null : value))
   const isForgotten = remembered !== '' && chosen.python === ''
   return {
@@ -91,6 +102,8 @@ export function VersionChoice({ choice }: { choice: VersionsChoice }): ReactNode
   const rescan = useRescan()
   const python = choice.languages.find(({ language }) => language === 'python')
   const problem = rescan.error ?? choice.error
+  if (choice.image !== undefined)
+    return <Hint>Python and R are those of the image {choice.image}.</Hint>
   if (choice.isLoading) {
     return <Hint>Searching for versions of Python and R… You need not wait for them.</Hint>
   }

@@ -47,7 +47,16 @@ export function useResources(
   }
 }
 
+/** Returns the chosen image if it is one of the site's own servers, which has no versions to choose from. */
+export function siteImageOf({ view, wanted }: ResourceChoice): string | undefined {
+  if (view.cluster?.isElsewhere !== false) return undefined
+  return wanted.options?.image ?? view.profile?.options?.image ?? undefined
+}
+
 /** Returns whether the choice is a container image or not the default cluster, whose programs may differ from the listed ones. */
 export function runsElsewhere({ view, wanted }: ResourceChoice): boolean {
-  return view.cluster?.isDefault === false || Boolean(wanted.options?.image)
+  return (
+    view.cluster?.isDefault === false ||
+    Boolean(wanted.options?.image ?? view.profile?.options?.image)
+  )
 }

@@ -21,7 +21,12 @@ import {
   withFullPaths,
 } from './job-draft.ts'
 import { type FieldView, NO_CHOICE, resourcesLike } from '../../resources/resource-draft.ts'
-import { type ResourceChoice, runsElsewhere, useResources } from '../../resources/use-resources.ts'
+import {
+  type ResourceChoice,
+  runsElsewhere,
+  siteImageOf,
+  useResources,
+} from '../../resources/use-resources.ts'
 import { problemsByField } from './problems-by-field.ts'
 import { type ProgramsPreview, useDirectives, usePrograms } from './use-previews.ts'
 
@@ -60,7 +65,7 @@ export function useJobForm(
   const kind = kindOf(draft)
   const resources = useResources(clusters, like === null ? NO_CHOICE : resourcesLike(like))
   const folder = draft.workingDirectory.trim() || draft.script.replace(/[^/]*$/, '')
-  const place = { folder, isElsewhere: runsElsewhere(resources) }
+  const place = { folder, isElsewhere: runsElsewhere(resources), image: siteImageOf(resources) }
   const versions = useVersionChoice(
     (language, all) => jobVersions(kind, language, all),
     place,
