@@ -1,4 +1,4 @@
-// Installs nginx, HAProxy, wrk, curl, OpenSSH, network tools, Slurm and Chromium for the benchmarks, if they are missing.
+// Installs nginx, HAProxy, wrk, curl, OpenSSH, network tools, Slurm, Chromium and the tools for images for the benchmarks, if they are missing.
 import { spawnSync } from 'node:child_process'
 
 const NEEDED = [
@@ -14,6 +14,7 @@ const NEEDED = [
   { program: 'sbatch', package: 'slurm-client' },
   { program: 'munged', package: 'munge' },
   { program: 'chromium', package: 'chromium' },
+  ...['skopeo', 'umoci', 'crun'].map((name) => ({ program: name, package: name })),
 ]
 // Debian installs nginx in a folder that only root has in PATH.
 const env = { ...process.env, PATH: `${process.env.PATH}:/usr/sbin:/sbin` }

@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { ApiUser, SessionResponse } from '../../test/fixtures/api.ts'
 import { median, percentile } from '../report/statistics.ts'
 import { timeBareIde } from '../session-start/bare-ide.ts'
+import { addImage } from '../session-start/image.ts'
 import { SessionEvents } from '../session-start/session-events.ts'
 import {
   type Moments,
@@ -24,9 +25,14 @@ export const sessionStartCase: BenchCase = {
     const atelier = await startWholeAtelier(workplace)
     const events = await SessionEvents.open(atelier.user)
     const earlier = await earlierAtelier(workplace)
+    const isRoot = process.getuid?.() === 0
+    if (!isRoot) say('only root can measure what an image adds')
+    const inImage = isRoot && (await addImage(atelier.user, workplace.folder('image')))
+    const addedByImage: number[] = []
     // Warm up caches and the compiler.
     await startOne(atelier.user, events, atelier.moments)
     await earlier.startOne()
+    if (inImage) await startOne(atelier.user, events, atelier.moments, inImage)
     const earlierTotals: number[] = []
     const starts: (Start & { readonly bare: number })[] = []
     for (let index = 1; index <= effort.starts; index++) {
@@ -34,6 +40,9 @@ export const sessionStartCase: BenchCase = {
       const start = await startOne(atelier.user, events, atelier.moments)
       starts.push({ ...start, bare: await timeBareIde(atelier.moments) })
       earlierTotals.push(overhead(await earlier.startOne()).total)
+      if (!inImage) continue
+      const other = await startOne(atelier.user, events, atelier.moments, inImage)
+      addedByImage.push(overhead(other).total - overhead(start).total)
     }
     events.close()
     await atelier.stop()
@@ -74,6 +83,7 @@ export const sessionStartCase: BenchCase = {
           parts.map(({ after }) => after),
           50,
         ),
+        ...(inImage ? [figure('what an image adds', addedByImage, 50)] : []),
         figure('overhead of the earlier commit', earlierTotals, 50),
         figure(
           "the IDE's own time",

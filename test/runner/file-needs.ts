@@ -26,7 +26,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/browser/shiny': ['r', 'webApps'],
   'long/browser/web-apps': ['webApps'],
   'long/chaos': ['network', 'balancers', 'faketime', 'bindfs'],
-  'long/chaos-lab': ['r', 'knitting', 'ssh'],
+  'long/chaos-lab': ['r', 'knitting', 'ssh', 'images'],
   'long/chaos-lab-slurm': ['slurm'],
   'long/chart/': ['kubernetes'],
   'long/chart/registry': ['registry'],

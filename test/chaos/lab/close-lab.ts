@@ -2,6 +2,7 @@ import { execa } from 'execa'
 import { commandOn } from '../../fixtures/network/network.ts'
 import { untilOrLate } from '../calm.ts'
 import { findLeftovers } from '../leftovers.ts'
+import { removeImage } from './images.ts'
 import { findInFolders } from './inspect-files.ts'
 import { readJobs } from './jobs.ts'
 import { hasEnded, type Lab } from './lab.ts'
@@ -26,7 +27,7 @@ const TEMPORARY = [
   's',
 ]
 
-/** Waits for all programs, removes the sessions, and records what is left over. */
+/** Waits for all programs, removes the sessions and the image, and records what is left over. */
 export async function closeLab(lab: Lab): Promise<void> {
   const { recorder, people } = lab
   const countOpen = async () => {
@@ -45,6 +46,7 @@ export async function closeLab(lab: Lab): Promise<void> {
     await untilOrLate(recorder, async () => (open = await countOpen()) < before)
   }
   await Promise.all(people.map((person) => removeSessions(person, () => true)))
+  await removeImage(lab)
   await untilOrLate(recorder, async () => {
     // Time passes faster for the mails, whose next attempt may be minutes away.
     await sql(

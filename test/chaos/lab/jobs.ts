@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import type { JobJson } from '../../../src/api/jobs/job-json.ts'
+import { placeOfShellJob } from './images.ts'
 import { clusterOf, type Lab, writableFolders, type Turn } from './lab.ts'
 import { digestOf, newMark } from './marks.ts'
 import type { Person } from './person.ts'
@@ -27,7 +28,7 @@ export async function orderJob(turn: Turn, cron?: string): Promise<void> {
     args: [hasDocument ? `sample=${parameter}` : parameter],
     notify,
     environment: { LAB: lab.tools, LAB_PROGRAM: id, LAB_KEY: variable },
-    ...clusterOf(turn),
+    ...(file === 'job.sh' || file === COMMAND ? placeOfShellJob(turn) : clusterOf(turn)),
   }
   about(id)
   const began = lab.recorder.now()

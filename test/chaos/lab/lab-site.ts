@@ -9,6 +9,7 @@ import type { Run } from '../sandbox.ts'
 import type { Version } from '../site/server.ts'
 import { RUN } from '../site/fixture-scope.ts'
 import { ADMINISTRATOR, startSite } from '../site/site.ts'
+import { addImage } from './images.ts'
 import { Journal } from './journal.ts'
 import type { Lab } from './lab.ts'
 import { createPerson, setRole, setSecret } from './people.ts'
@@ -74,6 +75,7 @@ export async function openLab(run: Run, program: string, recorder: Recorder): Pr
       await writeScripts(lab, owner, path)
     }),
   )
+  await addImage(lab)
   return lab
 }
 

@@ -18,6 +18,7 @@ import { runCell } from './run-cell.ts'
 import { stopSession } from './stop-session.ts'
 import { submitJob } from './submit-job.ts'
 import { typeInR } from './type-in-r.ts'
+import { updateImage } from './update-image.ts'
 import { useSsh } from './use-ssh.ts'
 import { writeInJob } from './write-in-job.ts'
 import { giveGroupSecret } from './give-group-secret.ts'
@@ -49,4 +50,5 @@ export const OF_ADMINISTRATOR = {
   lockPerson,
   reload,
   renamePerson,
+  updateImage,
 }

@@ -1,5 +1,6 @@
 import { startWriter } from '../folders.ts'
-import { type Action, clusterOf } from '../lab.ts'
+import { placeOfShellJob } from '../images.ts'
+import type { Action } from '../lab.ts'
 import { newMark } from '../marks.ts'
 
 /** Submits a writer as a job. Later jobs may have to wait for it. */
@@ -8,7 +9,7 @@ export const writeInJob: Action = {
   run(turn) {
     const title = newMark('title', turn.person.id)
     return startWriter(turn, { title }, ([script, ...args]) =>
-      turn.person.api('POST', '/jobs', { name: title, script, args, ...clusterOf(turn) }),
+      turn.person.api('POST', '/jobs', { name: title, script, args, ...placeOfShellJob(turn) }),
     )
   },
 }
