@@ -62,7 +62,17 @@ CREATE TABLE atelier.nodes (
   secrets_boot_id text,
   protocol_level integer,
   protocol_boot_id text,
+  images jsonb,
   PRIMARY KEY (name)
+);
+
+-- A row is a digest that the name of a container image stands for, or has stood for.
+CREATE TABLE atelier.images (
+  name text NOT NULL,
+  digest text NOT NULL,
+  source text NOT NULL,
+  requested_at timestamptz NOT NULL DEFAULT clock_timestamp(),
+  PRIMARY KEY (name, digest)
 );
 
 -- A row is a message of an administrator to all users.
@@ -401,6 +411,7 @@ CREATE TABLE atelier.jobs (
   warnings jsonb,
   notify jsonb,
   is_mailed boolean,
+  image_digest text,
   PRIMARY KEY (id),
   CHECK (desired = ANY (ARRAY['running'::text, 'stopped'::text, 'killed'::text])),
   CHECK (kind = ANY (ARRAY['r'::text, 'python'::text, 'shell'::text, 'notebook'::text, 'report'::text, 'command'::text])),
