@@ -70,7 +70,7 @@ use_container_python() {
 # for them.
 limit_borrowed_python() {
   is_borrowed_python || return 0
-  # shellcheck disable=SC2034 # For the caller.
+  # shellcheck disable=SC2034,SC2154 # lost-python.sh sets `offer`, and the caller reads `environment`.
   if [ "$1" = kernel ]; then tell "$offer"; else environment=; fi
 }
 
