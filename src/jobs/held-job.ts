@@ -13,7 +13,12 @@ export function jobPlacementRequest(
   job: Pick<WorkbenchJob, 'id' | 'user' | 'imageDigest'> & GpuRequest,
 ) {
   const { id, user, cluster, options, imageDigest } = job
-  return { user, seed: id, work: { cluster, options, imageDigest }, mayWait: true }
+  return {
+    user,
+    seed: id,
+    work: { cluster, options, ...(imageDigest && { imageDigest }) },
+    mayWait: true,
+  }
 }
 
 /** Returns the sessions and unfinished jobs that have GPUs or wait for them. A job that waits for its user's limit claims none. */

@@ -69,7 +69,7 @@ level = "verbose"
     `${file}, line 18: log.level: is "verbose"; it must be one of "debug", "info", "warn", "error", "silent"`,
     '--set launcher: launcher: is 1; it must be a table of keys',
     '--set ides.directory: ides.directory: is "x"; it must be an absolute path, such as "/srv/atelier"',
-    '--set __proto__.polluted: __proto__: unknown table; valid names are: server, data, database, node, cluster, gossip, peer, routing, placement, site, auth, accounts, roles, launcher, ides, apps, python, r, sessions, profiles, jobs, limits, credentials, issuer, teams, mail, disks, api, audit, metrics, log',
+    '--set __proto__.polluted: __proto__: unknown table; valid names are: server, data, database, node, cluster, gossip, peer, routing, placement, site, auth, accounts, roles, launcher, ides, apps, images, python, r, sessions, profiles, jobs, limits, credentials, issuer, teams, mail, disks, api, audit, metrics, log',
   ])
   t.notOk('polluted' in {})
   t.end()

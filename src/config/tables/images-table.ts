@@ -17,14 +17,10 @@ export const imagesTable = z
       example: '/etc/atelier/registries.json',
       reloadable: true,
     }),
-    binds: z
-      .array(absolutePath)
-      .default([])
-      .register(KEY_FACTS, {
-        description:
-          'More paths of this server that sessions and jobs see in images, beside the homes, the team folders, /tmp and /var/tmp.',
-        example: ['/data'],
-        right: 'a list of absolute paths, such as ["/data"]',
-      }),
+    binds: z.array(absolutePath).default([]).register(KEY_FACTS, {
+      description:
+        'More paths of this server that sessions and jobs see in images, beside the homes, the team folders, /tmp and /var/tmp.',
+      right: 'a list of absolute paths, such as ["/data"]',
+    }),
   })
   .prefault({})

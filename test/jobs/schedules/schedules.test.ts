@@ -54,7 +54,7 @@ function newSite() {
   const schedules = new Schedules({
     store: store as ScheduleStore,
     jobs: {
-      prepare: async () => (site.refusal ? Promise.reject(site.refusal) : (undefined as never)),
+      prepare: async () => (site.refusal ? Promise.reject(site.refusal) : ({ job: {} } as never)),
       async submitJob(...args) {
         const count = site.submitted.push(args)
         return { job: { id: `j${count}` }, replayed: count > 1 } as SubmittedJob

@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process'
 import { existsSync, realpathSync } from 'node:fs'
+import { ownCommand } from '../../../system/own-command.ts'
 import {
   optionsIn,
   problemWithOptions,
@@ -43,7 +44,7 @@ export async function chooseInImage(
   const build = offer.build ?? offer.buildForImages
   if (build !== undefined && existsSync(build)) return { build }
   throw new Error(
-    'This image has no usable RStudio Server. Choose an image with version 2024.12 or newer, or ask an administrator to run: atelier ide install rstudio',
+    `This image has no usable RStudio Server. Choose an image with version 2024.12 or newer, or ask an administrator to run: ${ownCommand('ide install rstudio')}`,
   )
 }
 
