@@ -145,6 +145,7 @@ export async function startScene(t: Test) {
       values ($1, 'x', 'y', 'y', 'http://127.0.0.1:1', '1.0.0', now(), now())`),
     node,
     cluster: 'Local',
+    missingImage: 'none',
     host: '127.0.0.1',
     encodedAddress: encodeURIComponent(address),
     python: PYTHON_WITH_KERNEL,
