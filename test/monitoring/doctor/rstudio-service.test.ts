@@ -6,7 +6,7 @@ import { dataDirectory } from '../../fixtures/atelier.ts'
 import { needs } from '../../fixtures/needs.ts'
 import { doctor } from './doctor.ts'
 
-for (const [enabled, active, result, mend] of [
+for (const [enabled, active, result, advice] of [
   ['enabled', 'active', 'warning', /node drain.*disable --now rstudio-server/],
   ['disabled', 'active', 'warning', /disable --now/],
   // It retries while Atelier has the port.
@@ -19,7 +19,7 @@ for (const [enabled, active, result, mend] of [
   t.test(
     `a service of RStudio Server that is "${enabled}" and "${active}": ${result}`,
     async (t) => {
-      t.match(judgeRStudioService({ enabled, active }), { result, ...(mend && { mend }) })
+      t.match(judgeRStudioService({ enabled, active }), { result, ...(advice && { mend: advice }) })
     },
   )
 }

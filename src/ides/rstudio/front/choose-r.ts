@@ -75,7 +75,8 @@ export async function findServerR(
   environment: Environment,
 ): Promise<{ readonly program: string | null; readonly variables: Environment }> {
   const folders = environment['PATH']?.split(':') ?? []
-  const program = folders.map((each) => join(each, 'R')).find((each) => existsSync(each)) ?? null
+  const program =
+    folders.map((folder) => join(folder, 'R')).find((path) => existsSync(path)) ?? null
   const r = program === null ? undefined : await describeR(program, environment)
   const problem = r && problemWithServer(r, readServerInstallation(file).version)
   if (r !== undefined && problem !== undefined) {

@@ -24,8 +24,8 @@ export interface SiteOption {
 /** Returns the folder in which RStudio would look for the site's configuration. */
 export function siteConfig(environment: Environment): string {
   const { RSTUDIO_CONFIG_DIR: named, XDG_CONFIG_DIRS: all = '' } = environment
-  const folders = all.split(':').flatMap((each) => (each === '' ? [] : [join(each, 'rstudio')]))
-  return named ?? folders.find((each) => existsSync(each)) ?? STANDARD_CONFIG
+  const folders = all.split(':').flatMap((path) => (path === '' ? [] : [join(path, 'rstudio')]))
+  return named ?? folders.find((folder) => existsSync(folder)) ?? STANDARD_CONFIG
 }
 
 /**

@@ -56,7 +56,7 @@ export async function checkSiteOptions(
   const allowed = options.filter((option) => !reasons.has(option) && !RESERVED.has(option.key))
   for (const [option, reason] of await findRefused(allowed, deps)) reasons.set(option, reason)
   const applied = new Map<string, SiteOption>()
-  for (const option of allowed.filter((each) => !reasons.has(each))) {
+  for (const option of allowed.filter((candidate) => !reasons.has(candidate))) {
     const earlier = applied.get(option.key)
     if (earlier !== undefined && earlier.value !== option.value) {
       reasons.set(earlier, `${option.origin} sets it too`)

@@ -144,7 +144,7 @@ export class ImageCache implements ServerImages {
   async #removeOthers(entries: readonly string[], digests: readonly string[]): Promise<void> {
     const { directory, log } = this.#deps
     const kept = new Set([
-      ...digests.map((each) => imageFolder(directory, each)),
+      ...digests.map((digest) => imageFolder(directory, digest)),
       ...this.#workspaces,
     ])
     this.#isCleaning = true
