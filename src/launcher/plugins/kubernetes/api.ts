@@ -25,6 +25,11 @@ export class ApiRefusal extends Error {
   }
 }
 
+/** Returns whether Kubernetes has refused a request with this HTTP status. */
+export function isRefusal(error: unknown, status: number): boolean {
+  return error instanceof ApiRefusal && error.status === status
+}
+
 /** Kubernetes did not answer, so it may or may not have done what we asked. */
 export class NoResponse extends Error {
   override readonly name = 'NoResponse'

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Log } from '../../../log.ts'
 import { isFinalStatus } from '../../service/job.ts'
 import { Semaphore } from '../../service/semaphore.ts'
-import { ApiRefusal, type KubernetesApi } from './api.ts'
+import { ApiRefusal, isRefusal, type KubernetesApi } from './api.ts'
 import { type JobObjects, NO_PODS } from './job-objects.ts'
 import { hasEndedItself, remainingPods, startedPod } from './job-state.ts'
 import type { JobTable, KnownJob } from './job-table.ts'
@@ -225,8 +225,4 @@ export class Chores {
       await api.delete(api.path('api/v1', 'pods', metadata.name))
     }
   }
-}
-
-function isRefusal(error: unknown, status: number): boolean {
-  return error instanceof ApiRefusal && error.status === status
 }

@@ -1,12 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { isFinalStatus } from '../../service/job.ts'
-import { ApiRefusal, type KubernetesApi } from './api.ts'
+import { isRefusal, type KubernetesApi } from './api.ts'
 import type { JobState } from './job-state.ts'
 import type { JobTable } from './job-table.ts'
 import { MARKS } from './labels.ts'
 import { type ApiJob, apiJob, type ApiPod, apiPod, pageSchema } from './objects.ts'
 
-const RETRY_AFTER = 5_000
+const RETRY_MS = 5_000
 
 /** The change for a Job that must have no pod. Unless it is suspended, it counts as running, and sites get alerts. */
 export const NO_PODS = { parallelism: 0, suspend: true }
@@ -16,6 +16,7 @@ interface JobObjectsDeps {
   readonly table: JobTable
   /** Aborted when the plugin stops. */
   readonly signal: AbortSignal
+  readonly retryMs?: number
 }
 
 /** Reads and changes the objects of jobs, and enters each answer in the table. Methods throw the errors of the API. */
@@ -43,14 +44,15 @@ export class JobObjects {
 
   /** Enters a pod that a watch has reported. Never throws. */
   async enterPod(pod: ApiPod, isGone?: true): Promise<void> {
-    const { table, signal } = this.#deps
+    const { table, signal, retryMs = RETRY_MS } = this.#deps
     while (!signal.aborted && this.#mayHideResult(pod, isGone)) {
       try {
         await this.readJob(pod.metadata.labels[MARKS.id] ?? '')
         break
       } catch (error) {
-        if (error instanceof ApiRefusal) break
-        await delay(RETRY_AFTER, undefined, { signal }).catch(() => {})
+        // No other refusal proves that the Job has no result.
+        if (isRefusal(error, 404)) break
+        await delay(retryMs, undefined, { signal }).catch(() => {})
       }
     }
     table.seePod(pod, isGone)
@@ -69,11 +71,14 @@ export class JobObjects {
 
   /**
    * Returns whether a pod is deleted while its job has not ended here. Another Launcher may have stored the result and then
-   * removed the pod. So the Job must be read first, or the job would count as killed.
+   * removed the pod. So the Job must be read first, or the job would count as killed. That includes an unknown Job, because
+   * its watch may still report an older version.
    */
   #mayHideResult({ metadata }: ApiPod, isGone = false): boolean {
-    const known = this.#deps.table.get(metadata.labels[MARKS.id] ?? '')
+    const id = metadata.labels[MARKS.id]
     const isDeleted = isGone || Boolean(metadata.deletionTimestamp)
-    return isDeleted && known !== undefined && !isFinalStatus(known.state.status)
+    if (id === undefined || !isDeleted) return false
+    const known = this.#deps.table.get(id)
+    return known === undefined || !isFinalStatus(known.state.status)
   }
 }

@@ -1,4 +1,5 @@
 import t from 'tap'
+import { ApiRefusal } from '../../../../src/launcher/plugins/kubernetes/api.ts'
 import { JobObjects } from '../../../../src/launcher/plugins/kubernetes/job-objects.ts'
 import { JobTable } from '../../../../src/launcher/plugins/kubernetes/job-table.ts'
 import { MARKS } from '../../../../src/launcher/plugins/kubernetes/labels.ts'
@@ -19,8 +20,10 @@ const podIn = (state: object, metadata: object = {}) =>
 const RUNNING = podIn({ running: { startedAt: TIME } })
 const DELETED = podIn({ terminated: { exitCode: 0 } }, { deletionTimestamp: TIME })
 
+/** Returns a version of the Job. Each annotation makes it newer. */
 function jobWith(annotations: object) {
   const job = apiJob.parse(jobManifest(depsOf('[pods."*"]\nimages = ["a"]')))
+  Object.assign(job.metadata, { resourceVersion: `${Object.keys(annotations).length}` })
   Object.assign(job.metadata.annotations, annotations)
   return apiJob.parse({ ...job, spec: { parallelism: 1 } })
 }
@@ -32,25 +35,62 @@ const REPORTS: Readonly<Record<string, (objects: JobObjects) => Promise<void>>> 
   'is read as deleted': (objects) => objects.readPods(ID),
 }
 
-/** Returns the state of a running job after a report, while its Job has these annotations in Kubernetes. */
-async function stateAfter(report: (objects: JobObjects) => Promise<void>, annotations: object) {
+const WITH_RESULT = { [MARKS.result]: JSON.stringify(FINISHED) }
+
+/** Returns a table with a running pod and no Job, and its objects in a Kubernetes that responds with `readJob`. */
+function withRunningPod(readJob: () => object) {
   const table = new JobTable({ log: silent })
   table.seePod(RUNNING)
-  table.seeJob(jobWith({}))
   const api = {
     path: (_: string, kind: string) => kind,
-    get: async (kind: string) => (kind === 'pods' ? { items: [DELETED] } : jobWith(annotations)),
+    get: async (kind: string) => (kind === 'pods' ? { items: [DELETED] } : readJob()),
   }
-  await report(new JobObjects({ api: api as never, table, signal: new AbortController().signal }))
+  const { signal } = new AbortController()
+  return { table, objects: new JobObjects({ api: api as never, table, signal, retryMs: 0 }) }
+}
+
+/** Returns the state of a running job after a report, while its Job has these annotations in Kubernetes. */
+async function stateAfter(report: (objects: JobObjects) => Promise<void>, annotations: object) {
+  const { table, objects } = withRunningPod(() => jobWith(annotations))
+  table.seeJob(jobWith({}))
+  await report(objects)
   return table.get(ID)?.state
 }
 
 for (const [how, report] of Object.entries(REPORTS)) {
   t.test(`a job whose pod ${how} has the result that another Launcher has stored`, async (t) => {
-    t.strictSame(await stateAfter(report, { [MARKS.result]: JSON.stringify(FINISHED) }), FINISHED)
+    t.strictSame(await stateAfter(report, WITH_RESULT), FINISHED)
   })
 
   t.test(`a job whose pod ${how} is killed if it has no result`, async (t) => {
     t.match(await stateAfter(report, {}), { status: 'Killed', statusMessage: /pod .* deleted/ })
   })
+
+  t.test(`a job whose pod ${how} has its result if the watch of Jobs lags behind`, async (t) => {
+    const { table, objects } = withRunningPod(() => jobWith(WITH_RESULT))
+    await report(objects)
+    table.seeJob(jobWith({}))
+    t.strictSame(table.get(ID)?.state, FINISHED)
+  })
 }
+
+t.test('a job has its result if Kubernetes refuses the first read of its Job', async (t) => {
+  const refusals = [new ApiRefusal(401, 'Unauthorized')]
+  const { table, objects } = withRunningPod(() => {
+    const refusal = refusals.pop()
+    if (refusal) throw refusal
+    return jobWith(WITH_RESULT)
+  })
+  table.seeJob(jobWith({}))
+  await objects.enterPod(DELETED)
+  t.strictSame(table.get(ID)?.state, FINISHED)
+})
+
+t.test('a job is killed if its pod and its Job are deleted', async (t) => {
+  const { table, objects } = withRunningPod(() => {
+    throw new ApiRefusal(404, 'Not found')
+  })
+  table.seeJob(jobWith({}))
+  await objects.enterPod(DELETED)
+  t.equal(table.get(ID)?.state.status, 'Killed')
+})
