@@ -61,7 +61,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/kubernetes-helper/manual': ['systemd', 'network'],
   'long/kubernetes/ssh': ['ssh'],
   'long/limits/': ['systemd', 'network'],
-  'long/limits/guest': ['guest', 'ssh'],
+  'long/limits/guest': ['guest', 'ssh', 'images'],
   'long/mail/entra': ['accounts', 'ss'],
   'long/mail/postfix': ['accounts', 'mounts', 'ss'],
   'long/maintenance/': ['systemd', 'network', 'ssh'],

@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
 import t from 'tap'
@@ -8,6 +9,7 @@ import { bootAsGuest } from './guest.ts'
 import { debian13, runScript, startScript, UNIT } from './server.ts'
 
 const MAIN = fileURLToPath(new URL('../../../dist/src/main.js', import.meta.url))
+const PACK = join(import.meta.dirname, '../../fixtures/images/pack-programs.sh')
 const MIB = 2 ** 20
 /** The limits of each user, who is named after them. */
 const LIMITS = {
@@ -21,9 +23,13 @@ const SHOW_LIMITS =
   'cd /sys/fs/cgroup$(cut -d: -f3 /proc/self/cgroup); cat cpu.max memory.max pids.max cpu.weight.nice'
 const ALL_LIMITS = `50000 100000\n${64 * MIB}\n30\n1\n`
 
+const archive = join(await dataDirectory(t), 'image.tar')
+await execa(PACK, [archive, 'the image', '/bin/bash'])
 const server = await debian13(t, {
+  shown: { '/srv/image.tar': archive },
   users: [...Object.keys(LIMITS), 'unlimited'],
   settings: `ides.install = false
+auth.admin_group = "unlimited"
 sessions.start_timeout_seconds = 300
 [apps.web]
 command = 'exec python3 -m http.server --bind 127.0.0.1 $ATELIER_PORT'
@@ -36,6 +42,7 @@ for (const name of Object.keys(LIMITS) as (keyof typeof LIMITS)[]) {
   users[name] = await server.signIn(name)
 }
 const unlimited = await server.signIn('unlimited')
+await server.run('atelier image add shell oci-archive:/srv/image.tar --user unlimited')
 const run = await bootAsGuest(t, server)
 
 /** Gives the unit a new cgroup, as after a boot. */
@@ -67,6 +74,15 @@ await t.test('a job ends at its limits of memory and processes', async (t) => {
   })
   const forks = `sh -c 'for each in $(seq 50); do sleep 1000 & done'`
   t.match((await runScript(run, users.processes, forks)).reason, /limit of 40 processes/)
+})
+
+await t.test('a job in an image has the same limits', async (t) => {
+  const inImage = (text: string) => runScript(run, users.all, text, { options: { image: 'shell' } })
+  t.equal((await inImage(`cat /version; ${SHOW_LIMITS}`)).output, `the image\n${ALL_LIMITS}`)
+  t.match(await inImage('exec dd if=/dev/zero of=/dev/null bs=100M count=1'), {
+    exitCode: 137,
+    reason: /memory limit of 64 MiB/,
+  })
 })
 
 await t.test('a job with a nice value yields to one with a limit of processors', async (t) => {

@@ -66,11 +66,11 @@ export function strictRun(host: Pick<DebianHost, 'run'>): Run {
 
 let scripts = 0
 
-/** Submits a shell script as a job. */
-export async function startScript(run: Run, user: ApiUser, text: string) {
+/** Submits a shell script as a job. `more` has further fields of the request. */
+export async function startScript(run: Run, user: ApiUser, text: string, more: object = {}) {
   const script = `/srv/job-${++scripts}.sh`
   await run(`cat > ${script}`, `#!/bin/bash\n${text}\n`)
-  const { id } = await submit(user, { script })
+  const { id } = await submit(user, { script, ...more })
   return {
     id,
     /** Waits for the end of the job, and returns the job with its output. */
@@ -86,6 +86,6 @@ export async function startScript(run: Run, user: ApiUser, text: string) {
 }
 
 /** Runs a shell script as a job, and returns the ended job with its output. */
-export async function runScript(run: Run, user: ApiUser, text: string) {
-  return (await startScript(run, user, text)).ended()
+export async function runScript(run: Run, user: ApiUser, text: string, more: object = {}) {
+  return (await startScript(run, user, text, more)).ended()
 }
