@@ -55,9 +55,12 @@ fi
 %posttrans
 if [ -d /run/systemd/system ]; then
   systemctl daemon-reload || :
-  # Restarts only units that run. Sessions do not belong to these units.
-  systemctl try-restart atelier-launcher.service atelier.service ||
-    echo 'Atelier is installed but does not start. To see the reason, run: systemctl status atelier atelier-launcher'
+  # Restarts only units that run. Sessions do not belong to these units. In one command, the node would be down for
+  # the starts of both.
+  for unit in atelier-launcher atelier; do
+    systemctl try-restart "$unit.service" ||
+      echo "Atelier is installed but does not start. To see the reason, run: systemctl status $unit"
+  done
 fi
 
 %preun

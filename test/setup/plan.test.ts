@@ -23,7 +23,6 @@ t.test('a fresh server gets private ports, limits, reserves and a daily backup',
   t.match(context?.config.limits['*'], { sessions: 5, memory_mib: 3072, processes: 2048 })
   const unit = (name: string) => machine.server.text(`${PATHS.units}/${name}`)
   t.match(unit('atelier-sessions.slice.d/10-atelier-setup.conf'), /^MemoryMax=90%$/m)
-  t.match(unit('atelier.slice.d/10-atelier-setup.conf'), /^CPUWeight=20$/m)
   t.match(unit('system.slice.d/10-atelier-setup.conf'), /^MemoryMin=1024M$/m)
   t.match(unit('atelier-backup.service'), /--keep 14$/m)
   t.equal(machine.server.stat(PATHS.clusterKey)?.mode, 0o640)

@@ -2,14 +2,14 @@ import { planCapacity } from '../capacity.ts'
 import { PATHS } from '../paths.ts'
 import { run, type Step, type StepContext, write } from '../step.ts'
 
-/** Reserves memory and processor time for Atelier, its database and the system. */
+/** Reserves memory for Atelier, its database and the system. */
 export function reservesStep({ server }: StepContext): Step {
   // The low number lets "systemctl set-property" win, whose files begin with 50.
   const dropIn = (slice: string, comment: string, setting: string) =>
     write(`${PATHS.units}/${slice}.d/10-atelier-setup.conf`, `# ${comment}\n[Slice]\n${setting}\n`)
   return {
     name: 'reserves',
-    title: 'Memory and processor time for Atelier',
+    title: 'Memory for Atelier',
     plan() {
       const { sessionsPercent, protectedMib } = planCapacity(server)
       return {
@@ -18,12 +18,6 @@ export function reservesStep({ server }: StepContext): Step {
             'atelier-sessions.slice',
             'All sessions and jobs together leave the rest of the memory to the server.',
             `MemoryMax=${sessionsPercent}%`,
-          ),
-          // A weight counts only between siblings, and atelier-sessions.slice has none.
-          dropIn(
-            'atelier.slice',
-            "On busy processors, the system's services (weight 100) go before sessions and jobs.",
-            'CPUWeight=20',
           ),
           dropIn(
             'system.slice',

@@ -10,6 +10,13 @@ t.test('the systemd units work on a real host', async (t) => {
   await goesOn('the Launcher was restarted and the node was killed')
   t.not(await property('atelier', 'MainPID'), killed, 'systemd has started another node')
 
+  // A FUSE file system whose program never reads a request. It ends with the shell.
+  await run(`set -e; [ -e /dev/fuse ] || mknod /dev/fuse c 10 229; exec 5<>/dev/fuse
+    mount -i -t fuse -o fd=5,rootmode=40000,user_id=0,group_id=0,allow_other hanging /home
+    trap 'umount -l /home' EXIT
+    systemctl restart atelier-launcher; systemctl restart atelier`)
+  await goesOn('a restart while the homes hung')
+
   await run(`printf '[log]\\nlevel = "loud"\\n' >> /etc/atelier/atelier.toml`)
   t.match(await host.run('systemctl reload atelier'), { code: 1 })
   t.match(await run('journalctl -u atelier --no-pager -n 20'), /log\.level: .*must be/)
