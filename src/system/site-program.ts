@@ -5,7 +5,10 @@ import { sendSignal } from './send-signal.ts'
 
 const MAX_OUTPUT = 64 * 1024
 const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
+const UNPRINTABLE = /[^\x20-\x7e]/g
 const MAX_SHOWN_LENGTH = 80
+/** How many characters of standard error a failure reports. */
+const MAX_ERROR_LENGTH = 4000
 
 interface SiteProgram {
   /** Absolute path of the program. */
@@ -57,7 +60,7 @@ export async function runSiteProgram({
   const tooMuch = () => stop('wrote more than 64 KiB')
   const output = collect(child.stdout, tooMuch)
   const complaints = collect(child.stderr, tooMuch)
-  const late = () => stop(`took longer than ${timeout / 1000} s`)
+  const late = () => stop(`took longer than ${timeout / 1000} s${quote(complaints())}`)
   const timer = setTimeout(late, timeout)
   await Promise.race([child, once(stopped.signal, 'abort')])
   clearTimeout(timer)
@@ -66,7 +69,7 @@ export async function runSiteProgram({
   if (exitCode === undefined && signal === undefined) {
     throw new Error(`cannot run (${code ?? 'unknown'})`)
   }
-  if (failed) throw new Error(`ended with ${exitCode ?? signal}${lastLine(complaints())}`)
+  if (failed) throw new Error(`ended with ${exitCode ?? signal}${quote(complaints())}`)
   return output()
 }
 
@@ -85,9 +88,12 @@ function collect(stream: Readable, tooMuch: () => void): () => string {
   return () => Buffer.concat(chunks).toString()
 }
 
-function lastLine(stderr: string): string {
-  const line = stderr.trimEnd().split('\n').at(-1)
-  return line === undefined || line === '' ? '' : `: ${printable(line)}`
+/** Returns the end of standard error as one line of printable ASCII, after a colon. */
+function quote(stderr: string): string {
+  const lines = stderr.split('\n').map((line) => line.trim())
+  const text = lines.filter(Boolean).join(' | ').replaceAll(UNPRINTABLE, '?')
+  if (text === '') return ''
+  return `: ${text.length > MAX_ERROR_LENGTH ? '...' : ''}${text.slice(-MAX_ERROR_LENGTH)}`
 }
 
 function killGroup(pid: number | undefined): void {
@@ -99,6 +105,6 @@ function killGroup(pid: number | undefined): void {
  * characters.
  */
 export function printable(text: string): string {
-  const shown = text.slice(0, MAX_SHOWN_LENGTH).replaceAll(/[^\x20-\x7e]/g, '?')
+  const shown = text.slice(0, MAX_SHOWN_LENGTH).replaceAll(UNPRINTABLE, '?')
   return text.length > MAX_SHOWN_LENGTH ? `${shown}...` : shown
 }

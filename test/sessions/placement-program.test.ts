@@ -120,7 +120,7 @@ t.test('describes each failure of a program in printable ASCII', async (t) => {
     [
       'an exit code and an error message',
       'echo one >&2; echo "no \\007 database" >&2; exit 1',
-      /ended with 1: no \? database$/,
+      /ended with 1: one \| no \? database$/,
     ],
     ['a signal', 'echo a; kill -SEGV $$', /ended with SIGSEGV$/],
     ['100 MB', 'head -c 100000000 /dev/zero', /wrote more than 64 KiB$/],
