@@ -118,7 +118,7 @@ groups:
             from a node with the token.
 
       - alert: AtelierDatabaseAway
-        expr: max by (node) (atelier_database_lease_held_seconds) == 0
+        expr: max by (node) (atelier_database_lease_held_seconds) == 0 unless max by (node) (atelier_database_refuses_writes) == 1
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -126,6 +126,16 @@ groups:
           description: >-
             Open sessions keep running, but users cannot sign in or start sessions. Check that Postgres runs, accepts connections and has
             free disk space. The nodes recover without a restart.
+
+      - alert: AtelierDatabaseRefusesWrites
+        expr: max by (job, reason) (atelier_database_refuses_writes) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The database of {{ $labels.job }} refuses writes: {{ $labels.reason }}'
+          description: >-
+            Open sessions keep running, but nothing starts. disk-full means the disk of the Postgres server, not that of a node. Hosted
+            databases become read-only when their disk is full. The nodes recover without a restart.
 
       - alert: AtelierClockWrong
         expr: abs(atelier_clock_ahead_seconds) > 5

@@ -125,6 +125,7 @@ export const ERRORS = {
   PROFILE_UNKNOWN: { status: 409, message: 'There is no resource profile with this name.' },
   CLUSTER_UNKNOWN: { status: 409, message: 'There is no Launcher cluster with this name.' },
   COMMAND_UNKNOWN: { status: 409, message: 'There is no job command with this name.' },
+  CANNOT_RETIRE: { status: 409, message: 'This node cannot retire now.' },
   NODE_ONLINE: {
     status: 409,
     message: 'This node is online. Drain it and stop it before you remove it.',

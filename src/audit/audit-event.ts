@@ -61,6 +61,8 @@ export const AUDIT_ACTIONS = {
   'team.repaired': 'Team folder repaired',
   'team.deleted': 'Team folder deleted',
   'node.fenced': 'Server switched off',
+  'node.replaced': 'Server replaced by another',
+  'node.forgotten': 'Node forgotten',
   'admin.request': 'Administrator’s action',
   'admin.refused': 'Administrator’s action refused',
   'admin.command': 'Command on the server',

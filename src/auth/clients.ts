@@ -26,8 +26,9 @@ export interface Clients {
 export function identifyClients(
   config: Pick<Config, 'auth' | 'server'>,
   hops: Pick<SealedHops, 'open'>,
+  currentSecret = () => config.auth.proxied_secret,
 ): Clients {
-  const { method, proxied_from, proxied_header: name, proxied_secret: secret } = config.auth
+  const { method, proxied_from, proxied_header: name } = config.auth
   const isProxy = addressesIn(proxied_from)
   const isTrusted = addressesIn([...config.server.trusted_proxies, ...proxied_from])
   const clientOfRequest = (request: IncomingMessage): Client =>
@@ -38,6 +39,7 @@ export function identifyClients(
     isSecure: (request) => clientOfRequest(request).scheme === 'https',
     isTrusted,
     proxiedUser: (request) => {
+      const secret = currentSecret()
       if (method !== 'proxied' || secret === undefined) return { kind: 'none' }
       // The first node has already checked the proxy.
       if (hops.open(request) !== undefined) return { kind: 'none' }

@@ -48,6 +48,11 @@ export function parseDatabaseUrl(url: string): DatabaseUrl | undefined {
   }
 }
 
+/** Returns a URL without its user and password, to compare it with another one. */
+export function withoutCredentials(url: string | undefined): string | undefined {
+  return url?.replace(/\/\/[^/?#]*@/, '//').replaceAll(/(?<=[?&](?:user|password)=)[^&]*/g, '')
+}
+
 /** An empty host or port stands for the default. */
 interface Address {
   readonly host: string

@@ -3,8 +3,10 @@ import { describeIssues } from './diagnostics/describe-issues.ts'
 import { findLine, type KeyLine, type TomlPath } from './diagnostics/key-lines.ts'
 import { readDocument, type Problem } from './read-document.ts'
 import { configSchema, type Config } from './schema.ts'
-import { readSecretFiles, type Mistake } from './secret-files.ts'
+import { readSecretFiles, type Mistake, type SecretFile } from './secret-files.ts'
 import { isTable, merge, readSetting, sets, type Setting } from './settings.ts'
+
+export type OnSecretFiles = (files: readonly SecretFile[]) => void
 
 interface ConfigSources {
   readonly file?: string | undefined
@@ -12,13 +14,20 @@ interface ConfigSources {
   readonly settings?: readonly string[]
   /** The default of `data.directory`. */
   readonly dataDirectory: string
+  /** Gets the files with secrets that a valid configuration names. */
+  readonly onSecretFiles?: OnSecretFiles | undefined
 }
 
 /**
  * Reads the configuration: defaults, then the TOML file, then settings. Throws a ConfigError that lists all mistakes,
  * each with its place, its key, what is wrong and what would be right.
  */
-export function loadConfig({ file, settings = [], dataDirectory }: ConfigSources): Config {
+export function loadConfig({
+  file,
+  settings = [],
+  dataDirectory,
+  onSecretFiles,
+}: ConfigSources): Config {
   const document = readDocument(file)
   const problems: string[] = []
   const applied: Setting[] = []
@@ -36,11 +45,12 @@ export function loadConfig({ file, settings = [], dataDirectory }: ConfigSources
   const result = configSchema.safeParse(raw)
   const issues = result.success ? [] : describeIssues(result.error.issues, raw)
   const places = { file, lines: document.lines, applied }
-  const found = [...secrets, ...issues].map((mistake) => placed(mistake, places))
+  const found = [...secrets.mistakes, ...issues].map((mistake) => placed(mistake, places))
   const inOrder = [...document.problems, ...found].sort((a, b) => a.line - b.line)
   problems.push(...inOrder.map(({ text }) => text))
-  if (result.success && problems.length === 0) return result.data
-  throw new ConfigError(problems)
+  if (!result.success || problems.length > 0) throw new ConfigError(problems)
+  onSecretFiles?.(secrets.files)
+  return result.data
 }
 
 interface Places {

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { Config } from '../config.ts'
+import { type Config, ConfigError } from '../config.ts'
+import { withoutCredentials } from './database-url.ts'
 import { configKeys, valueOf, type ConfigKey } from './keys.ts'
 import { configSchema } from './schema.ts'
 
@@ -13,12 +14,15 @@ interface Reload {
   readonly needRestart: readonly string[]
 }
 
-/** Applies the reloadable keys of `next` to `present`. */
+/** Applies the reloadable keys of `next` to `present`. Throws a ConfigError if they contradict the other keys. */
 export function planReload(present: Config, next: Config): Reload {
   const differing = configKeys().filter(
     (key) => !isDeepStrictEqual(inOrder(present, key), inOrder(next, key)),
   )
-  const changed = differing.filter(({ reloadable }) => reloadable)
+  const [before, after] = [present, next].map(({ database }) => withoutCredentials(database.url))
+  const applies = ({ name, reloadable }: ConfigKey) =>
+    reloadable || (name === 'database.url' && before === after)
+  const changed = differing.filter(applies)
   const config: Record<string, unknown> = structuredClone(present)
   for (const key of changed) {
     const path = key.table.split('.')
@@ -30,11 +34,29 @@ export function planReload(present: Config, next: Config): Reload {
       )
     else put(config, [...path, key.key], valueOf(next, key))
   }
-  return {
-    config: configSchema.parse(config),
-    changed: changed.map(({ name }) => name),
-    needRestart: differing.filter(({ reloadable }) => !reloadable).map(({ name }) => name),
+  const { data, error } = configSchema.safeParse(config)
+  if (data === undefined) {
+    const keys = error.issues.map(({ path }) => path.join('.'))
+    throw new ConfigError(
+      keys.map((key) => `${key}: this change needs a restart, because a key in use depends on it`),
+    )
   }
+  return {
+    config: data,
+    changed: changed.map(({ name }) => name),
+    needRestart: differing.filter((key) => !applies(key)).map(({ name }) => name),
+  }
+}
+
+/** Returns the configuration with another value of one key; undefined if that makes it invalid. */
+export function withValue(
+  config: Config,
+  path: readonly string[],
+  value: unknown,
+): Config | undefined {
+  const changed: Record<string, unknown> = structuredClone(config)
+  put(changed, path, value)
+  return configSchema.safeParse(changed).data
 }
 
 function put(table: Record<string, unknown>, path: readonly string[], value: unknown): void {

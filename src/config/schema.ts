@@ -45,7 +45,7 @@ const tables = z.strictObject({
         .optional()
         .register(KEY_FACTS, {
           description:
-            'The Postgres database for sessions and jobs, version 14 or newer. If the URL names several hosts, Atelier uses the one that is writable, and follows a failover.',
+            'The Postgres database for sessions and jobs, version 14 or newer. If the URL names several hosts, Atelier uses the one that is writable, and follows a failover. A new user or password needs no restart.',
           otherwise: 'the built-in Postgres',
           example: 'postgres://atelier:password@db.example.com:5432/atelier',
           right:
@@ -131,6 +131,14 @@ export const configSchema = tables
     error: ({ input }) => uidsMistake(input as z.output<typeof tables>) ?? '',
     when: unlessWrong('accounts', 'auth', 'launcher'),
   })
+  .refine(
+    ({ placement, sessions }) => placement.strategy !== 'fill' || sessions.node_limit !== undefined,
+    {
+      path: ['sessions', 'node_limit'],
+      error: 'is missing; the strategy fill needs the number of sessions at which a node is full',
+      when: unlessWrong('placement', 'sessions'),
+    },
+  )
   .refine(({ auth, routing }) => auth.method !== 'saml' || routing.public_url !== undefined, {
     path: ['routing', 'public_url'],
     error: 'is missing; the method saml needs the address to which the provider sends browsers',

@@ -13,11 +13,22 @@ export interface Mistake {
   readonly says: string
 }
 
+/** A file that has the value of a secret key. */
+export interface SecretFile {
+  /** The path of the key, without `_file`. */
+  readonly path: readonly string[]
+  readonly file: string
+}
+
 /**
  * Replaces each `<key>_file` of a secret key with the content of that file, without the final line break. Returns the
- * mistakes found. A file that every user on the machine can read is a mistake.
+ * files and the mistakes found. A file that every user on the machine can read is a mistake.
  */
-export function readSecretFiles(raw: Table): readonly Mistake[] {
+export function readSecretFiles(raw: Table): {
+  readonly files: readonly SecretFile[]
+  readonly mistakes: readonly Mistake[]
+} {
+  const files: SecretFile[] = []
   const mistakes: Mistake[] = []
   const nodeUser = nodeUserIn(raw)
   for (const { table, key, named } of configKeys().filter(({ secret }) => secret)) {
@@ -34,9 +45,10 @@ export function readSecretFiles(raw: Table): readonly Mistake[] {
         : readSecret(file, nodeUser)
       if ('says' in outcome) mistakes.push({ path: [...path, fileKey], ...outcome })
       else values[key] = outcome.secret
+      files.push({ path: [...path, key], file: String(file) })
     }
   }
-  return mistakes
+  return { files, mistakes }
 }
 
 /** Returns the account of the node (node.user) in a configuration that is not validated yet. */
@@ -45,7 +57,8 @@ function nodeUserIn({ node }: Table): string {
   return String(user ?? configKeys().find(({ name }) => name === 'node.user')?.standard)
 }
 
-function readSecret(file: unknown, nodeUser: string): { secret: string } | { says: string } {
+/** Returns the secret in a file, or the mistake in words that follow the name of its key. */
+export function readSecret(file: unknown, nodeUser: string): { secret: string } | { says: string } {
   if (typeof file !== 'string' || !isAbsolute(file)) {
     return { says: 'must be the absolute path of a file that contains the secret' }
   }

@@ -13,9 +13,11 @@ const RETRY_MS = 500
 export async function awaitDatabase({
   signal,
   onWait,
+  source,
   ...options
 }: {
-  readonly source: string
+  /** Returns the URL, whose password may change during the wait. */
+  readonly source: () => string
   readonly applicationName: string
   readonly log: Log
   readonly signal: AbortSignal
@@ -25,7 +27,7 @@ export async function awaitDatabase({
   let reported: string | undefined
   for (;;) {
     try {
-      return await connectDatabase(options)
+      return await connectDatabase({ ...options, source: source() })
     } catch (error) {
       if (!(error instanceof AtelierError) || error.code !== 'DATABASE_UNAVAILABLE') throw error
       if (signal.aborted) throw error

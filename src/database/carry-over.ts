@@ -268,6 +268,10 @@ async function drainNodes({ client }: Step): Promise<readonly string[]> {
     client.query(`update atelier.nodes set (deadline, deadline_reason) =
       (select later.deadline, later.deadline_reason from atelier_replaced.nodes as later where later.name = nodes.name)`),
   )
+  await ifReadable(client, () =>
+    client.query(`update atelier.nodes set (retiring_since, retired_at) =
+      (select later.retiring_since, null::timestamptz from atelier_replaced.nodes as later where later.name = nodes.name)`),
+  )
   return drained
 }
 

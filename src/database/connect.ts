@@ -4,7 +4,13 @@ import { Durations } from '../system/durations.ts'
 import { AtelierError } from '../errors.ts'
 import type { Log } from '../log.ts'
 import { OutageLog } from '../log/repeated-errors.ts'
-import { databaseError, describeError, isTimeout } from './database-errors.ts'
+import {
+  databaseError,
+  describeError,
+  findWriteRefusal,
+  isTimeout,
+  type WriteRefusal,
+} from './database-errors.ts'
 import type { LocalConnection } from './embedded/await-server.ts'
 import { NoPrimary, PrimaryWatch } from './primary-watch.ts'
 import type { ServerState } from './server-state.ts'
@@ -41,6 +47,7 @@ export class Database {
   readonly #log: Log
   readonly #outages: OutageLog
   readonly #moveListeners: ((config: pg.ClientConfig) => void)[] = []
+  readonly #refusalListeners: ((refusal: WriteRefusal, server: string) => void)[] = []
   /** The open connections of the pool, also the busy ones. */
   readonly #clients = new Set<pg.Client>()
   #config: pg.ClientConfig
@@ -79,6 +86,29 @@ export class Database {
   /** Calls `listener` with the new settings after each move to another server. */
   onMove(listener: (config: pg.ClientConfig) => void): void {
     this.#moveListeners.push(listener)
+  }
+
+  /** Calls `listener` whenever the server refuses a write because it is read-only or full. */
+  onWriteRefusal(listener: (refusal: WriteRefusal, server: string) => void): void {
+    this.#refusalListeners.push(listener)
+  }
+
+  /**
+   * Gives new connections the user and password of a URL that names the same servers. Open connections stay, because
+   * Postgres may not know the new password yet. Returns false if nothing has changed.
+   */
+  useCredentials(url: string): boolean {
+    const servers = parseServers(url, this.#config.application_name ?? '')
+    const { config } = this.#watch?.useServers(servers) ?? servers[0]
+    if (config.connectionString === this.#config.connectionString) return false
+    this.#config = config
+    this.#pool.options.connectionString = config.connectionString
+    return true
+  }
+
+  /** Replaces all connections, for example because this server's address has changed. */
+  reconnect(): void {
+    this.#moveTo(this.#config)
   }
 
   /** The numbers of all connections, of idle ones, and of statements that wait for one. */
@@ -173,6 +203,7 @@ export class Database {
       this.#outages.worked()
       return result
     } catch (cause) {
+      this.#reportRefusal(cause)
       const error = databaseError(cause)
       if (error instanceof AtelierError && error.code !== 'ACCOUNT_REFUSED') {
         this.#failures += 1
@@ -185,6 +216,14 @@ export class Database {
     } finally {
       this.took.add((performance.now() - sentAt) / 1000)
     }
+  }
+
+  #reportRefusal(error: unknown): void {
+    const refusal = findWriteRefusal(error)
+    if (refusal === undefined) return
+    const [client] = this.#clients
+    const server = client === undefined ? 'unknown' : `${client.host}:${client.port}`
+    for (const listener of this.#refusalListeners) listener(refusal, server)
   }
 
   #newPool(): pg.Pool {

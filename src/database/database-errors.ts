@@ -4,10 +4,9 @@ import { AtelierError, systemCode } from '../errors.ts'
 /**
  * SQLSTATEs (PostgreSQL manual, appendix A) of temporary problems and of problems that an
  * administrator can fix: no connection (08), authentication (28, 3D000), server starting or
- * stopping (57P), too many connections, out of memory, read-only after a failover, timeouts.
+ * stopping (57P), too many connections, out of memory, timeouts.
  */
-const UNAVAILABLE =
-  /^(08...|28...|3D000|57P0[1-5]|57014|53000|53200|53300|25006|25P03|55P03|58...)$/
+const UNAVAILABLE = /^(08...|28...|3D000|57P0[1-5]|57014|53000|53200|53300|25P03|55P03|58...)$/
 
 /** Messages without a code from `pg` and its pool when a connection is lost, closed or too slow. */
 const CONNECTION_WORDS =
@@ -15,6 +14,17 @@ const CONNECTION_WORDS =
 
 /** The SQLSTATE of `atelier.require_access`. */
 const ACCESS_ENDED = 'AT001'
+
+export const WRITE_REFUSALS = ['read-only', 'disk-full'] as const
+
+export type WriteRefusal = (typeof WRITE_REFUSALS)[number]
+
+/** Returns why the server has refused a statement, if it would refuse other writes too. */
+export function findWriteRefusal(error: unknown): WriteRefusal | undefined {
+  const code = systemCode(error)
+  if (code === '25006') return 'read-only'
+  return code === '53100' ? 'disk-full' : undefined
+}
 
 /**
  * Converts an error to ACCOUNT_REFUSED, DISK_FULL or DATABASE_UNAVAILABLE with the original as its cause, or returns
@@ -27,7 +37,12 @@ export function databaseError(error: unknown): unknown {
     const message = 'Your access ended during this request. Sign in again.'
     return new AtelierError('ACCOUNT_REFUSED', message, { cause: error })
   }
-  if (code === '53100') {
+  const refusal = findWriteRefusal(error)
+  if (refusal === 'read-only') {
+    const message = "Atelier's database is read-only. If this lasts, please tell an administrator."
+    return new AtelierError('DATABASE_UNAVAILABLE', message, { cause: error })
+  }
+  if (refusal === 'disk-full') {
     const message =
       "The disk of Atelier's database is full. An administrator must free some space there."
     return new AtelierError('DISK_FULL', message, { cause: error })

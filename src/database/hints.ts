@@ -112,14 +112,20 @@ export class HintListener {
     this.#subscribe(this.#followers)
   }
 
+  /** Takes settings for the next connection to the same server. */
+  useConfig(config: pg.ClientConfig): void {
+    this.#config = config
+  }
+
   /** Opens a connection, which replaces the previous one. */
   #subscribe(followers: HintFollowers): void {
     clearTimeout(this.#timer)
     // A silent server never confirms the end.
     void this.#subscriber?.close()
+    const config = this.#config
     const subscriber = pgListen.default(
       // With this timeout, the regular connection check detects a server that no longer responds.
-      { ...this.#config, query_timeout: 2000 },
+      { ...config, query_timeout: 2000 },
       {
         parse: parseHint,
         paranoidChecking: 5000,
@@ -137,9 +143,13 @@ export class HintListener {
     })
     subscriber.events.on('connected', () => void this.#connected(subscriber, followers))
     subscriber.events.on('reconnect', (attempt) => {
+      if (!this.#isOver(subscriber)) {
+        if (attempt === 1) this.#lose('lost the connection for hints')
+        // The subscriber would keep its old password.
+        if (config !== this.#config) this.#subscribe(followers)
+      }
       // Throwing is the only way to stop its retries after close().
       if (this.#isOver(subscriber)) throw new Error('closed')
-      if (attempt === 1) this.#lose('lost the connection for hints')
     })
     subscriber.events.on('error', (error) => {
       this.#listenAgain(subscriber, followers, error)

@@ -35,7 +35,9 @@ export class NoPrimary extends Error {
 
 /** Finds the primary among several servers, and notices when another one takes its place. */
 export class PrimaryWatch {
-  readonly #deps: { readonly servers: readonly Server[]; readonly log: Log }
+  readonly #deps: { readonly log: Log }
+  /** Only their settings change, so a running search can still compare them. */
+  readonly #servers: readonly { readonly name: string; config: Server['config'] }[]
   #states: readonly ServerState[] = []
   #timelines: Timelines = new Map()
   #current: Server | undefined
@@ -48,6 +50,7 @@ export class PrimaryWatch {
 
   constructor(deps: { readonly servers: readonly Server[]; readonly log: Log }) {
     this.#deps = deps
+    this.#servers = deps.servers
   }
 
   /** The answers of the last search. */
@@ -57,7 +60,7 @@ export class PrimaryWatch {
 
   /** Asks all servers at once, and returns the primary if there is one. */
   async search(): Promise<Server | undefined> {
-    const answers = await Promise.all(this.#deps.servers.map(fetchServerState))
+    const answers = await Promise.all(this.#servers.map(fetchServerState))
     const { states, timelines } = markOutdated(answers, this.#timelines)
     this.#states = states
     this.#timelines = timelines
@@ -70,6 +73,14 @@ export class PrimaryWatch {
   start(onMove: (primary: Server) => void): void {
     this.#onMove = onMove
     this.#searchAfter(CALM_MS)
+  }
+
+  /** Takes new settings for the same servers, and returns the server in use. */
+  useServers(servers: readonly Server[]): Server | undefined {
+    for (const [index, server] of this.#servers.entries()) {
+      server.config = servers[index]?.config ?? server.config
+    }
+    return this.#current
   }
 
   /** Brings the next search forward. */

@@ -63,6 +63,8 @@ CREATE TABLE atelier.nodes (
   protocol_level integer,
   protocol_boot_id text,
   images jsonb,
+  retiring_since timestamptz,
+  retired_at timestamptz,
   PRIMARY KEY (name)
 );
 

@@ -169,10 +169,11 @@ export interface NodeFacts {
   readonly url: string
   /** When the node last renewed its lease, by the database's clock. */
   readonly seenAt: string
+  readonly retiredAt?: string | undefined
 }
 
 /**
- * Returns the sorted addresses (`host:port`) of all running nodes, including draining ones. `port`
+ * Returns the sorted addresses (`host:port`) of all running nodes, including draining ones, but no retired ones. `port`
  * is the port for browsers if nodes use a different one among themselves.
  */
 export function liveNodes(nodes: readonly NodeFacts[], port?: number): readonly string[] {
@@ -182,7 +183,8 @@ export function liveNodes(nodes: readonly NodeFacts[], port?: number): readonly 
     state === 'alive' ||
     state === 'suspect' ||
     (state === 'failed' && newest - Date.parse(seenAt) < FRESH_MS)
-  return [...new Set(Object.values(namedNodes(nodes.filter(isLive), port)))].sort()
+  const live = nodes.filter((node) => isLive(node) && node.retiredAt === undefined)
+  return [...new Set(Object.values(namedNodes(live, port)))].sort()
 }
 
 /** Returns the addresses of nodes for browsers, in the order of the names. */

@@ -8,6 +8,22 @@ interface ClusterKind {
   readonly shared_jobs?: boolean | undefined
 }
 
+/** Returns the names of the external clusters, and of those whose jobs the Launcher of every node can manage. */
+export function listExternal(
+  clusters: Readonly<Record<string, ClusterKind>>,
+): Pick<ExternalClusters, 'names' | 'shared'> {
+  // Local runs sessions on this server, also with another plugin.
+  const external = Object.entries(clusters).filter(
+    ([name, { type }]) => type !== 'local' && name !== LOCAL_CLUSTER,
+  )
+  return {
+    names: external.map(([name]) => name),
+    shared: external.flatMap(([name, { type, shared_jobs = type !== 'plugin' }]) =>
+      shared_jobs ? [name] : [],
+    ),
+  }
+}
+
 /**
  * The Launcher clusters that may run jobs on other hosts, so that their sessions need the session
  * agent. Sessions can run there and in the default cluster.
@@ -31,14 +47,9 @@ export class ExternalClusters {
     launcher: Pick<LauncherClusters, 'status'>
   }) {
     const { clusters, default_cluster: standard = null } = deps.configured
-    // Local runs sessions on this server, also with another plugin.
-    const external = Object.entries(clusters).filter(
-      ([name, { type }]) => type !== 'local' && name !== LOCAL_CLUSTER,
-    )
-    this.names = external.map(([name]) => name)
-    this.shared = external.flatMap(([name, { type, shared_jobs = type !== 'plugin' }]) =>
-      shared_jobs ? [name] : [],
-    )
+    const { names, shared } = listExternal(clusters)
+    this.names = names
+    this.shared = shared
     this.standard = this.has(standard) ? standard : null
     this.closed = deps.closed
     this.#launcher = deps.launcher

@@ -13,8 +13,12 @@ export const PROTOCOL = 1
  * - 0: the releases before 0.4.0
  * - 1: release 0.4.0
  * - 2: the node records its level
+ * - 3: the node gives a retiring node no work
  */
-export const PROTOCOL_LEVEL = 2
+export const PROTOCOL_LEVEL = 3
+
+/** The level that all nodes need before one may retire. */
+export const RETIREMENT_LEVEL = 3
 
 /** The lowest level beside which this node runs. `tooOldError` names its release. */
 export const MIN_PROTOCOL_LEVEL = 1
@@ -61,6 +65,10 @@ export interface NodeRow {
   readonly draining: boolean
   /** The deadline of its drain. Until then, it gets the work that no other node accepts. */
   readonly deadline?: Deadline
+  /** True if it drains to leave for good. It then accepts no work at all, even with a deadline. */
+  readonly isRetiring?: true
+  /** When the retiring node was found empty. */
+  readonly retiredAt?: Date
   /** The last maintenance or orderly reboot of its server that is over. */
   readonly maintained?: { readonly from: Date; readonly until: Date }
   /** When a node with this name first joined. */
@@ -95,6 +103,11 @@ export interface NodeRow {
   readonly deadAt?: Date
   /** Why its lost server was not fenced, as a sentence. */
   readonly fenceProblem?: string
+}
+
+/** False for a dead or retired node, whose absence is no fault. */
+export function isExpected({ deadAt, retiredAt }: Pick<NodeRow, 'deadAt' | 'retiredAt'>): boolean {
+  return deadAt === undefined && retiredAt === undefined
 }
 
 export const NODE_STATES = [
@@ -189,6 +202,13 @@ export interface NodeStore {
    * that was refused while the holder ran stays refused, unless the holder is declared dead.
    */
   register(node: NewNode): Promise<NodeRow | undefined>
+  /**
+   * Returns the row of the name if another installation had it during another boot, has no lease, and has not run since
+   * this one was refused.
+   */
+  predecessor(
+    node: Pick<NewNode, 'name' | 'installation' | 'serverBoot'>,
+  ): Promise<NodeRow | undefined>
   /** Renews the lease; undefined if the row was removed or taken over by another process. */
   renew(renewal: Renewal): Promise<NodeRow | undefined>
   /** Writes the GPUs of a node. With `isNews`, all nodes read them at once. */
@@ -217,6 +237,12 @@ export interface NodeStore {
     draining: boolean,
     change?: DeadlineChange,
   ): Promise<NodeRow | undefined>
+  /** Drains a node for good, until an undrain; undefined if there is no such node. */
+  retire(name: string, change?: DeadlineChange): Promise<NodeRow | undefined>
+  /** Marks a retiring node as retired; undefined while work runs on it. Work on the `shared` clusters does not. */
+  markRetired(name: string, shared: readonly string[]): Promise<NodeRow | undefined>
+  /** Removes a node that is still lost with this epoch; false if it is not, or if a session or job of it has not ended. */
+  forget(node: Pick<NodeRow, 'name' | 'epoch'>): Promise<boolean>
   /** Removes a node whose lease has ended; false if it has not, or if there is no such node. */
   remove(name: string): Promise<boolean>
 }

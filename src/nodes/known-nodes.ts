@@ -87,7 +87,7 @@ export class KnownNodes extends EventEmitter<{ changed: [] }> {
 
 /** Returns the gossip seeds: the configured ones and all running nodes in the table. */
 export function seedsOf(
-  config: Pick<Config, 'cluster'>,
+  config: { readonly cluster: Pick<Config['cluster'], 'seeds'> },
   nodes: readonly Pick<NodeRow, 'name' | 'gossipAddress' | 'leftAt'>[],
   own: string,
 ): readonly string[] {

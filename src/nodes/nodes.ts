@@ -7,7 +7,15 @@ import type { WorkbenchJob } from '../jobs/workbench-job.ts'
 import type { ExternalClusters } from '../launcher/external-clusters.ts'
 import type { SessionCache } from '../sessions/session-cache.ts'
 import { isFinal, type Session } from '../sessions/session.ts'
-import type { DeadlineChange, NodeRow, NodeState, NodeStore, NodeView } from './cluster-node.ts'
+import {
+  type DeadlineChange,
+  type NodeRow,
+  type NodeState,
+  type NodeStore,
+  type NodeView,
+  RETIREMENT_LEVEL,
+} from './cluster-node.ts'
+import type { FindAddressUser } from './recovery/address-user.ts'
 import type { DeadServers } from './recovery/dead-servers.ts'
 import { ownCommand } from '../system/own-command.ts'
 
@@ -18,7 +26,9 @@ interface NodesDeps {
   readonly jobs: Pick<RunningJobs, 'all'>
   readonly externalClusters: Pick<ExternalClusters, 'isShared'>
   readonly deadServers: Pick<DeadServers, 'declare'>
-  readonly isServerReachable: (url: string) => Promise<boolean>
+  readonly findAddressUser: FindAddressUser
+  /** Returns the node through which all users connect; undefined behind a load balancer. */
+  readonly entrance: () => string | undefined
 }
 
 export class Nodes {
@@ -59,7 +69,26 @@ export class Nodes {
     return this.#setDraining(name, true, change)
   }
 
-  /** Ends the drain: the node gets new sessions again. Throws NODE_NOT_FOUND. */
+  /** Drains a node for good: it accepts no work, and retires once it is empty. Throws NODE_NOT_FOUND and CANNOT_RETIRE. */
+  async retireNode(name: string, change?: DeadlineChange): Promise<NodeView> {
+    const { store, entrance } = this.#deps
+    if (name === entrance()) {
+      const message = `All users connect through ${name}. Name another node in routing.node first.`
+      throw new AtelierError('CANNOT_RETIRE', message)
+    }
+    const old = (await store.all()).filter(
+      (row) => row.leased && row.protocolLevel < RETIREMENT_LEVEL,
+    )
+    if (old.length > 0) {
+      const message = `These nodes would still give work to ${name}, so upgrade them first: ${old.map((row) => row.name).join(', ')}.`
+      throw new AtelierError('CANNOT_RETIRE', message)
+    }
+    const row = await store.retire(name, change)
+    if (row === undefined) throw new AtelierError('NODE_NOT_FOUND')
+    return this.#view(row)
+  }
+
+  /** Ends the drain or retirement: the node gets new sessions again. Throws NODE_NOT_FOUND. */
   async undrainNode(name: string): Promise<NodeView> {
     return this.#setDraining(name, false)
   }
@@ -67,7 +96,7 @@ export class Nodes {
   /** Ends the work of a server that is off, so that its sessions start again. Throws NODE_NOT_FOUND and NODE_ONLINE. */
   async declareNodeDead(name: string, { force = false } = {}): Promise<NodeView> {
     if (!force && !this.#responds(name) && (await this.#mayStillWork(name))) {
-      const message = `The server of ${name} still answers on the network, so its sessions and jobs may be running. Start its node, or switch the server off. To give them up anyway, run: ${ownCommand(`node declare-dead ${name} --force`)}`
+      const message = `A server still answers at the address of ${name}, so its sessions and jobs may be running. Start its node, or switch the server off. If that is another server, or to give them up, run: ${ownCommand(`node declare-dead ${name} --force`)}`
       throw new AtelierError('NODE_ONLINE', message)
     }
     const dead = this.#responds(name) ? undefined : await this.#deps.deadServers.declare(name)
@@ -92,10 +121,12 @@ export class Nodes {
     throw new AtelierError('NODE_ONLINE')
   }
 
-  /** True if a node has sessions or jobs, and its server is evidently on. */
+  /** True if a node has sessions or jobs, and a server answers at its address that is no other node. */
   async #mayStillWork(name: string): Promise<boolean> {
-    const { sessions, jobs, url } = this.#view(await this.#find(name))
-    return sessions + jobs > 0 && this.#deps.isServerReachable(url)
+    const node = this.#view(await this.#find(name))
+    if (node.sessions + node.jobs === 0) return false
+    const { answers, successor } = await this.#deps.findAddressUser(node)
+    return answers && successor === undefined
   }
 
   #responds(name: string): boolean {

@@ -4,6 +4,7 @@ import { AtelierError, errorMessage } from '../errors.ts'
 import type { ImageWork, SiteImages } from '../images/site-images.ts'
 import type { Log } from '../log.ts'
 import { ownCommand } from '../system/own-command.ts'
+import { Tally } from '../system/tally.ts'
 import { allNodesFull, NodeFull } from './capacity.ts'
 import {
   type GpuPool,
@@ -25,7 +26,7 @@ export interface PlacementHealth {
 }
 
 /** The request for a node. */
-interface PlacementRequest extends PlacementInput {
+interface PlacementRequest extends Omit<PlacementInput, 'nodeLimit'> {
   /** A node to use only if no other node accepts the session. */
   readonly last?: string
   /** The nodes that the work leaves or has failed on. Unhealthy nodes are of no use then. */
@@ -49,6 +50,7 @@ interface PlacementDeps {
   readonly gpus?: Pick<GpuPool, 'requiredGpus' | 'rooms'>
   readonly images?: Pick<SiteImages, 'isReadyOn'>
   readonly strategy: PlacementStrategy
+  readonly nodeLimit?: () => number | undefined
   /** If set, this program chooses first. The strategy is the fallback if the program fails. */
   readonly program?: Pick<PlacementProgram, 'choose'> | undefined
   /**
@@ -64,6 +66,8 @@ interface PlacementDeps {
  * deadline, else those that are demoted.
  */
 export class Placement {
+  /** How often no node had room, by reason. */
+  readonly refusals = new Tally(['full', 'gpus', 'closed'] as const)
   readonly #deps: PlacementDeps
   readonly #placing = new Set<GpuWork>()
 
@@ -83,7 +87,13 @@ export class Placement {
     let hasFull = false
     for (;;) {
       const placing = await this.#choose(request, refused)
-      if (placing === undefined) throw hasFull ? allNodesFull() : this.#refusal(request, refused)
+      if (placing === undefined) {
+        const error = hasFull ? allNodesFull() : this.#refusal(request, refused)
+        // A failed start looks for a second node, but was not short of room.
+        if (request.except === undefined)
+          this.refusals.add(hasFull ? 'full' : error.code === 'GPUS_IN_USE' ? 'gpus' : 'closed')
+        throw error
+      }
       try {
         if (await this.#isReachable(placing.node)) return await put(placing.node)
         refused.add(placing.node)
@@ -173,7 +183,8 @@ export class Placement {
   #byStrategy(request: PlacementRequest, candidates: readonly Member[]): string | undefined {
     const placing = [...this.#placing].map(({ node }) => node)
     const members = withFresherFigures(candidates, this.#deps.sessions(), placing, Date.now())
-    return place(this.#deps.strategy, members, request)?.name
+    const nodeLimit = this.#deps.nodeLimit?.()
+    return place(this.#deps.strategy, members, { ...request, nodeLimit })?.name
   }
 
   #candidates(request: PlacementRequest, refused: ReadonlySet<string>): readonly Member[] {
@@ -334,6 +345,8 @@ export const PLACEMENT_STRATEGIES = [
   'user-hash',
   /** A random member. */
   'random',
+  /** The fullest member that has room, so that others become empty. */
+  'fill',
 ] as const
 
 export type PlacementStrategy = (typeof PLACEMENT_STRATEGIES)[number]
@@ -345,6 +358,8 @@ interface PlacementInput {
    * the session.
    */
   readonly seed: string
+  /** Up to how many sessions `fill` fills a member. */
+  readonly nodeLimit?: number | undefined
 }
 
 type Choose = (members: readonly Member[], request: PlacementInput) => Member | undefined
@@ -374,6 +389,9 @@ const CHOOSE: Readonly<Record<PlacementStrategy, Choose>> = {
   // users move.
   'user-hash': (members, { user }) => lowest(members, ({ name }) => hash(user, name)),
   random: (members, { seed }) => lowest(members, ({ name }) => hash('random', seed, name)),
+  // Jobs have no limit for each node, so they spread once all members are full.
+  fill: (members, { nodeLimit = 0 }) =>
+    lowest(members, ({ meta: { sessions } }) => (sessions < nodeLimit ? -sessions : sessions)),
 }
 
 /** Returns the member with the lowest value; the first by name if there are several. */

@@ -30,6 +30,7 @@ import { KnownNodes, seedsOf } from '../nodes/known-nodes.ts'
 import { NodeLease } from '../nodes/node-lease.ts'
 import { gossipFallback } from '../nodes/peers/gossip-fallback.ts'
 import type { PeerClient } from '../nodes/peers/peer-client.ts'
+import { replaceServer } from '../nodes/recovery/replace-server.ts'
 import type { SealedHops } from '../nodes/peers/sealed-hops.ts'
 import { checkOwnUrl } from '../gateway/certificate-pair.ts'
 import { closeToOthers } from '../system/files/secret-access.ts'
@@ -52,6 +53,8 @@ interface JoinDeps {
   readonly toDatabase: () => Promise<string | undefined>
   /** Returns the addresses to which each responding node resolves this host's name. */
   readonly resolvedByPeers: (nodes: KnownNodes) => Promise<readonly (readonly string[])[]>
+  /** Ends the work of the server that has had a name. */
+  readonly declareDead: (name: string) => Promise<unknown>
   readonly log: Log
 }
 
@@ -63,6 +66,8 @@ interface JoinedNode {
   readonly membership: Membership
   readonly nodes: KnownNodes
   readonly lease: NodeLease
+  /** The IP address at which other nodes reach this one; undefined unless it is on an interface other than loopback. */
+  readonly address: string | undefined
   /** Emits `changed` when a node may have changed. */
   readonly news: EventEmitter<{ changed: [] }>
   /** Publishes the node's addresses with the actual port, and starts gossip. Throws BindError. */
@@ -115,6 +120,8 @@ export async function joinCluster(deps: JoinDeps): Promise<JoinedNode> {
   const bootId = nanoid()
   const place = enabled ? await gossipPlaceOf(config, url) : undefined
   const isReplaceable = clustersOfType(config, 'local').length === 0
+  const boot = enabled && !isReplaceable ? serverBoot() : undefined
+  const interfaces = enabled ? interfaceAddresses() : []
   let currentUrl = url
   const lease = new NodeLease({
     store,
@@ -131,7 +138,7 @@ export async function joinCluster(deps: JoinDeps): Promise<JoinedNode> {
       lease: config.cluster.lease_seconds * 1000,
       capacity: { processors: availableParallelism(), memoryBytes: totalmem() },
       isReplaceable,
-      serverBoot: enabled && !isReplaceable ? serverBoot() : undefined,
+      serverBoot: boot,
       // systemd creates this folder at its start. In a container, the uptime is that of the host.
       bootedAt: statSync('/run/systemd/system', { throwIfNoEntry: false })?.ctimeMs,
     },
@@ -154,6 +161,7 @@ export async function joinCluster(deps: JoinDeps): Promise<JoinedNode> {
         })
   logGossip(membership, log)
   const news = newsOf(membership, nodes)
+  await replaceServer({ name, installation, serverBoot: boot }, { ...deps, interfaces })
   await lease.take()
   try {
     // Check again, because two nodes that join at the same time may have missed each other.
@@ -167,6 +175,7 @@ export async function joinCluster(deps: JoinDeps): Promise<JoinedNode> {
     membership,
     nodes,
     lease,
+    address: interfaces.find((ip) => ip === place?.advertise),
     async appear(port) {
       currentUrl = withPort(url, port)
       await membership.join()

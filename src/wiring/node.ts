@@ -11,6 +11,7 @@ import { PostgresNodeStore } from '../database/stores/nodes/node-store.ts'
 import { SIGN_IN_LINK_MS } from '../database/stores/auth/sign-in-links.ts'
 import type { InheritedSocket } from '../gateway/inherited-socket.ts'
 import { workbenchId } from '../jobs/reconcile/job-runs.ts'
+import { isExpected } from '../nodes/cluster-node.ts'
 import { PeerClient, resolvedByPeers } from '../nodes/peers/peer-client.ts'
 import { SealedHops } from '../nodes/peers/sealed-hops.ts'
 import { refuseTooOldNodes } from '../nodes/too-old-nodes.ts'
@@ -22,6 +23,8 @@ import { ownCommand } from '../system/own-command.ts'
 import { joinCluster, type NodeProcess, type OpenedNode } from './joined-cluster.ts'
 import type { UnavailableServer } from './unavailable-server.ts'
 import { type WiredNode, wireNode } from './wire-node.ts'
+import { wireDeadServers } from './subjects/recovery.ts'
+import { wireWork } from './subjects/work.ts'
 import type { Subjects } from './wire-subjects.ts'
 import { nameService } from '../system/accounts/accounts.ts'
 import { lookupShells } from '../system/accounts/lookup-shells.ts'
@@ -71,11 +74,8 @@ export interface RunningNode {
   status(): string
   /** The token of the one-time sign-in link, if requested. */
   readonly signInToken: string | undefined
-  /**
-   * Aborted with the reason when another process has taken over this node, so that this one must
-   * stop.
-   */
-  readonly superseded: AbortSignal
+  /** Aborted with the reason when the node must stop: another process has taken it over, or its address has changed. */
+  readonly failed: AbortSignal
   /** Waits up to 10 s for requests in progress and closes everything. Sessions keep running, unless the server shuts down. */
   stop(): Promise<void>
 }
@@ -91,7 +91,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { node, clusterKey } = files
   nameService.run = lookupShells()
   const user = singleUser(config)
-  const source = requireDatabase(config)
+  const source = () => requireDatabase(live.config)
   const onWait = (reason: string) => {
     void options.unavailable.open()
     options.onWait?.(`Waiting for the database: ${reason}`)
@@ -107,6 +107,9 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const peerClient = new PeerClient({ hops, trust: files.peerTrust })
   const hints = new HintListener({ config: database.config, log, isOut: () => database.isOut })
   database.onMove((config) => hints.moveTo(config))
+  live.onChange(() => {
+    if (database.useCredentials(source())) hints.useConfig(database.config)
+  })
   const nodeStore = new PostgresNodeStore({ database })
   try {
     await refuseTooOldNodes({
@@ -134,6 +137,10 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       toDatabase: () => database.clientAddress(),
       peerClient,
       resolvedByPeers: (known) => resolvedByPeers(known.all(), node, peerClient),
+      declareDead(name) {
+        const work = wireWork({ live, database, clusterKey, log })
+        return wireDeadServers({ live, nodeStore }, work).declare(name)
+      },
       log,
     })
     const opened: OpenedNode = {
@@ -182,7 +189,7 @@ async function startServices(
   options: ServeOptions,
 ): Promise<RunningNode> {
   const { log, node, version, hints, joined } = opened
-  const { subjects, tasks, stopping, superseded } = wired
+  const { subjects, tasks, stopping, failed } = wired
   const { servers, work, signIn, launcher, externalClusters } = subjects
   subjects.auditSpool.load()
   await subjects.gateway.sessionProxy.start()
@@ -239,13 +246,19 @@ async function startServices(
   }
   log.info({ port, node, version }, 'the node serves')
   options.signal.throwIfAborted()
-  const { membership } = joined
+  const { membership, nodes } = joined
+  // Gossip remembers a failed member for a day.
+  const members = () =>
+    membership.members().filter(({ name }) => {
+      const row = nodes.get(name)
+      return name === node || (row !== undefined && isExpected(row))
+    })
   return {
     port,
     handle: servers.handle,
-    status: () => nodeStatus({ local: membership.local, members: membership.members() }, port),
+    status: () => nodeStatus({ local: membership.local, members: members() }, port),
     signInToken,
-    superseded,
+    failed,
     stop: () => stop(opened, wired, following, options),
   }
 }

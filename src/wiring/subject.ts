@@ -19,6 +19,6 @@ export interface NodeControls {
   readonly taskRecords: TaskDriver['records']
   /** Aborted when the node stops. */
   readonly stopping: AbortSignal
-  /** Called when another process has taken over this node. */
-  readonly superseded: (error: Error) => void
+  /** Ends the node with an error, for example because another process has taken it over. */
+  readonly exit: (error: Error) => void
 }

@@ -12,12 +12,12 @@ export function wireNode(opened: OpenedNode) {
   const { live, log, joined } = opened
   const stopping = new AbortController()
   setMaxListeners(0, stopping.signal)
-  const superseded = new AbortController()
+  const failed = new AbortController()
   const subjects = wireSubjects(opened, {
     hint: (task, subject): void => tasks.hint(task, subject),
     taskRecords: (): readonly TaskRecord[] => tasks.records(),
     stopping: stopping.signal,
-    superseded: (error) => superseded.abort(error),
+    exit: (error) => failed.abort(error),
   })
   const tasks = new TaskDriver({
     log,
@@ -38,7 +38,7 @@ export function wireNode(opened: OpenedNode) {
     tasks,
     /** Abort it when the node stops. */
     stopping,
-    /** Aborted with the reason when another process has taken over this node. */
-    superseded: superseded.signal,
+    /** Aborted with the reason when this node must exit. */
+    failed: failed.signal,
   }
 }

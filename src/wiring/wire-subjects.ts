@@ -49,7 +49,7 @@ export type Subjects = ReturnType<typeof wireSubjects>
  */
 export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
   const { live, files, log } = opened
-  const { hint, taskRecords, stopping, superseded } = controls
+  const { hint, taskRecords, stopping, exit } = controls
 
   const auditSubject = wireAudit(opened, hint)
   const { audit } = auditSubject
@@ -105,7 +105,7 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
 
   const placement = wirePlacement(opened, { work, launcher, images, externalClusters, userLimits })
   const { gpuPool, maintenance } = placement
-  const recovery = wireRecovery(opened, { work, placement, launcher, externalClusters, audit })
+  const recovery = wireRecovery(opened, { work, placement, launcher, audit, exit })
   const sessionSubject = wireSessions(opened, {
     work,
     placement,
@@ -175,8 +175,10 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
     externalClusters,
     extras,
     deadServers: recovery.deadServers,
+    findAddressUser: recovery.findAddressUser,
+    audit,
     hint,
-    superseded,
+    exit,
   })
   const { nodes } = nodeSubject
   const dashboard = wireDashboard(opened, { work, usage, externalClusters, nodes })
@@ -201,6 +203,8 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
   })
   const metrics = wireMetrics(opened, {
     work,
+    placement,
+    externalClusters,
     ticks: scheduleSubject.ticks,
     webhookAttempts: webhooks.attempts,
     mailDelaySeconds: mail.delaySeconds,

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { execa } from 'execa'
 import { commandOn } from '../fixtures/network/network.ts'
 import { LISTENERS } from '../fixtures/network/sick-listeners.ts'
-import { sql } from '../fixtures/postgres/replicated-database.ts'
+import { configure, sql } from '../fixtures/postgres/replicated-database.ts'
 import { until } from '../fixtures/until.ts'
 import type { Recorder } from './history.ts'
 import type { Fault, FaultKind, Storm } from './plan.ts'
@@ -113,12 +113,12 @@ const FAULTS: Readonly<Record<FaultKind, (scene: Scene) => Promise<void>>> = {
     await lasting()
     await ask('undrain')
   },
-  async deadline({ administrator, server: { name }, fault, lasting }) {
-    const path = `/nodes/${name}`
-    const body = { deadline: new Date(Date.now() + fault.lasts / 3).toISOString(), reason: 'Chaos' }
-    await administrator.change({ action: 'drain', target: name }, 'POST', `${path}/drain`, { body })
+  deadline: (scene) => withDeadline(scene, 'drain'),
+  retirement: (scene) => withDeadline(scene, 'retire'),
+  async 'read-only-postgres'({ site: { database }, lasting }) {
+    await configure(database.primary, 'default_transaction_read_only', 'on')
     await lasting()
-    await administrator.change({ action: 'undrain', target: name }, 'POST', `${path}/undrain`)
+    await configure(database.primary, 'default_transaction_read_only', 'off')
   },
   upgrade: ({ site, server }) => server.upgrade(site.current(server)),
 }
@@ -166,6 +166,18 @@ export class Faults {
     })
     recorder.add('fault-ended', { id })
   }
+}
+
+/** Drains or retires a node with a deadline after a third of the fault, and then undrains it. */
+async function withDeadline(
+  { administrator, server: { name }, fault, lasting }: Scene,
+  how: 'drain' | 'retire',
+): Promise<void> {
+  const path = `/nodes/${name}`
+  const body = { deadline: new Date(Date.now() + fault.lasts / 3).toISOString(), reason: 'Chaos' }
+  await administrator.change({ action: 'drain', target: name }, 'POST', `${path}/${how}`, { body })
+  await lasting()
+  await administrator.change({ action: 'undrain', target: name }, 'POST', `${path}/undrain`)
 }
 
 /** Ends all processes of a server at once, as a power failure does. Its disk keeps its files. */

@@ -29,6 +29,8 @@ export const FAULT_KINDS = [
   'broken-ide',
   'drain',
   'deadline',
+  'retirement',
+  'read-only-postgres',
 ] as const
 
 export type FaultKind = (typeof FAULT_KINDS)[number] | 'upgrade'
@@ -119,6 +121,7 @@ export function faultOf(kind: FaultKind, server: string, random: Random): Fault 
   switch (kind) {
     case 'kill-postgres':
     case 'pause-postgres':
+    case 'read-only-postgres':
     case 'failover':
       return { ...fault, target: 'database' }
     case 'stalled-home':

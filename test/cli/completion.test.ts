@@ -49,7 +49,7 @@ t.test('bash completes commands, options, IDEs, keys and files', async (t) => {
     [['completion', ''], ['bash']],
     [
       ['node', ''],
-      ['list', 'drain', 'undrain', 'declare-dead', 'remove', '--config', '--set'],
+      ['list', 'drain', 'retire', 'undrain', 'declare-dead', 'remove', '--config', '--set'],
     ],
     [['node', 'drain', '--w'], ['--wait']],
     [

@@ -125,7 +125,7 @@ t.test(
     const elsewhere = await tlsDatabase(t, server, ca.sign('elsewhere', 'DNS:db.example.org'))
     const open = async (source: string) => {
       const { signal } = new AbortController()
-      const db = await awaitDatabase({ source, applicationName, log: silent, signal })
+      const db = await awaitDatabase({ source: () => source, applicationName, log: silent, signal })
       await db.close()
     }
     const mistake = (message: RegExp) => ({ name: 'ConfigError', message })
@@ -187,7 +187,7 @@ t.test('a node that waits for the database logs each new reason once', async (t)
   await server.stop()
   const stop = new AbortController()
   const waiting = awaitDatabase({
-    source: nowhere,
+    source: () => nowhere,
     applicationName,
     log,
     signal: stop.signal,

@@ -144,6 +144,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     for (const operation of [
       'listNodeSessions',
       'drainNode',
+      'retireNode',
       'undrainNode',
       'declareNodeDead',
       'removeNode',

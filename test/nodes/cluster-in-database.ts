@@ -82,7 +82,7 @@ export async function clusterOf(t: Test, ...names: string[]) {
       jobStore: jobs,
       sessionCache,
       unfinished,
-      externalClusters: { has: (cluster) => cluster === 'Slurm', shared: ['Slurm'] },
+      externalClusters: { names: ['Slurm'], shared: ['Slurm'] },
     }),
     /** Lets a node be lost for an hour. */
     lose: async (name: string) => {

@@ -15,6 +15,11 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/web/new-session/',
     'src/web/site/',
   ],
+  autoscaling: [
+    'src/monitoring/metrics/room-metrics.ts',
+    'src/nodes/life-cycle/',
+    'src/nodes/recovery/',
+  ],
   balancers: ['docs/examples/Caddyfile', 'nginx/', 'src/gateway/nginx.ts'],
   browser: ['docs/site/', 'src/gateway/web-apps', 'src/notices/', 'src/web/'],
   chaos: [
@@ -77,8 +82,10 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
   ],
   failover: [
     'src/config/database-url.ts',
+    'src/config/watch-secrets.ts',
     'src/database/primary-watch.ts',
     'src/database/server',
+    'src/database/write-watch.ts',
     'test/fixtures/postgres/replicated-database.ts',
   ],
   files: ['src/api/files/', 'src/files/', 'src/web/files/'],

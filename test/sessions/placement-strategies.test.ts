@@ -163,3 +163,14 @@ t.test('with random placement, the same seed chooses the same member', async (t)
   t.equal(again('one'), again('one'))
   t.ok(['two', 'three', 'four', 'five', 'six'].some((seed) => again(seed) !== again('one')))
 })
+
+t.test('fill takes the fullest member with room, and spreads work once all are full', async (t) => {
+  const chosen = (...counts: number[]) => {
+    const members = counts.map((sessions, index) => member(`${index}`, { sessions }))
+    return place('fill', members, { ...request, nodeLimit: 3 })?.name
+  }
+  t.strictSame(
+    [chosen(0, 2, 1), chosen(3, 0, 1), chosen(3, 0), chosen(5, 3, 4)],
+    ['1', '2', '1', '1'],
+  )
+})

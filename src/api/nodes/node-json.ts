@@ -25,6 +25,13 @@ export const nodeResponse = z
       .describe(
         'The deadline of its drain. Until then it gets the work that no other node accepts.',
       ),
+    retiring: z
+      .boolean()
+      .optional()
+      .describe('True while it drains to leave for good. It then accepts no work at all.'),
+    retiredAt: time
+      .optional()
+      .describe('When the retiring node was found empty, so that its server may be switched off.'),
     health: z
       .object({
         state: z
@@ -111,7 +118,7 @@ export type NodeJson = DeepReadonly<z.input<typeof nodeResponse>>
 export type NodeSessionJson = DeepReadonly<z.input<typeof nodeSessionResponse>>
 
 export function nodeJson(node: NodeView): NodeJson {
-  const { deadline, now, memory, gpus, deadAt, fenceProblem } = node
+  const { deadline, now, memory, gpus, retiredAt, deadAt, fenceProblem } = node
   return {
     name: node.name,
     state: node.state,
@@ -119,6 +126,8 @@ export function nodeJson(node: NodeView): NodeJson {
     ...(deadline && {
       deadline: { ...deadlineJson(deadline), passed: hasPassed(deadline, now.getTime()) },
     }),
+    ...(node.isRetiring && { retiring: true }),
+    ...(retiredAt && { retiredAt: retiredAt.toISOString() }),
     ...(node.leased && { health: healthOf(node) }),
     ...(memory && { memory }),
     ...(gpus && {

@@ -18,6 +18,7 @@ export interface NodeDeps {
     | 'sessionsOf'
     | 'jobsOf'
     | 'drainNode'
+    | 'retireNode'
     | 'undrainNode'
     | 'declareNodeDead'
     | 'removeNode'
@@ -90,12 +91,26 @@ const drainNode = {
   responses: isNow,
 } as const
 
+const retireNode = {
+  id: 'retireNode',
+  administrators: true,
+  method: 'post',
+  path: '/nodes/{name}/retire',
+  summary: 'Retire a node: it accepts no work, and leaves for good once it is empty',
+  description:
+    'Its server may be switched off once the node has `retiredAt`. The cluster then forgets the node.',
+  params,
+  body: drainBody,
+  errors: ['NODE_NOT_FOUND', 'CANNOT_RETIRE'],
+  responses: isNow,
+} as const
+
 const undrainNode = {
   id: 'undrainNode',
   administrators: true,
   method: 'post',
   path: '/nodes/{name}/undrain',
-  summary: 'End the drain: the node gets new sessions again',
+  summary: 'End the drain or retirement: the node gets new sessions again',
   params,
   errors: ['NODE_NOT_FOUND'],
   responses: isNow,
@@ -128,7 +143,7 @@ const removeNode = {
 } as const
 
 /**
- * Routes to list, drain, undrain and remove nodes, to declare them dead, and to list their sessions, for administrators.
+ * Routes to list, drain, retire, undrain and remove nodes, to declare them dead, and to list their sessions, for administrators.
  */
 export function nodeRoutes(api: Api, { nodes, extras }: NodeDeps): void {
   api.add('admin', listNodes, async () => ({
@@ -148,6 +163,11 @@ export function nodeRoutes(api: Api, { nodes, extras }: NodeDeps): void {
   api.add('admin', drainNode, async ({ params, body }) => ({
     status: 200,
     body: nodeJson(await nodes.drainNode(params.name, body)),
+  }))
+
+  api.add('admin', retireNode, async ({ params, body }) => ({
+    status: 200,
+    body: nodeJson(await nodes.retireNode(params.name, body)),
   }))
 
   api.add('admin', undrainNode, async ({ params }) => ({

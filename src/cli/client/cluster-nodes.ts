@@ -8,6 +8,8 @@ const nodeBody = z.looseObject({
   name: z.string(),
   state: z.string(),
   draining: z.boolean(),
+  retiring: z.boolean().optional(),
+  retiredAt: z.string().optional(),
   deadline: z
     .looseObject({ at: z.string(), reason: z.string().nullable(), passed: z.boolean() })
     .optional(),
@@ -23,6 +25,7 @@ const nodeBody = z.looseObject({
   clockAheadMs: z.number().nullish(),
   startedAt: z.string(),
   seenAt: z.string(),
+  leaseUntil: z.string(),
   leftAt: z.string().nullable(),
   lostAt: z.string().nullable(),
 })
@@ -68,6 +71,11 @@ export class ClusterNodes extends ApiCalls {
     if (!change?.deadline || node.deadline !== undefined) return node
     const message = `${name} is draining without a deadline, because the node that answered needs an upgrade.`
     throw new CommandFailure('DEADLINE_IGNORED', message)
+  }
+
+  /** Drains a node for good. */
+  async retire(name: string, change?: DeadlineChange): Promise<ClusterNode> {
+    return nodeBody.parse(await this.client.request('POST', `${pathOf(name)}/retire`, change))
   }
 
   /** Allows new sessions on a drained node again. */

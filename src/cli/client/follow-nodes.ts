@@ -11,7 +11,13 @@ const AGAIN_MS = 1000
 
 const nodesEvent = z.object({
   items: z.array(
-    z.object({ name: z.string(), state: z.string(), url: z.string(), seenAt: z.string() }),
+    z.object({
+      name: z.string(),
+      state: z.string(),
+      url: z.string(),
+      seenAt: z.string(),
+      retiredAt: z.string().optional(),
+    }),
   ),
 })
 const problemEvent = z.object({ error: z.object({ code: z.string(), message: z.string() }) })

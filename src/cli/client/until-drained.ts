@@ -17,7 +17,8 @@ const PASSING: readonly string[] = [
 ]
 
 /**
- * Waits until a drained node has no sessions and jobs and its deadline has passed, and returns the node. Calls `say` with
+ * Waits until a drained node has no sessions and jobs and its deadline has passed, or until a retiring one has retired.
+ * Returns the node. Calls `say` with
  * what is left after each change. Throws a CommandFailure if the node is undrained or removed, or is lost with its work.
  */
 export async function untilDrained(
@@ -36,14 +37,13 @@ export async function untilDrained(
   const { name } = drained
   let said: string | undefined
   for (let node = drained; ;) {
-    if (!node.draining) {
+    if (!node.draining || (drained.retiring && !node.retiring)) {
       throw new CommandFailure(
         'NODE_UNDRAINED',
         `${name} was undrained, so it gets new sessions again.`,
       )
     }
-    // Until its deadline, the node may get new work.
-    if (node.sessions === 0 && node.jobs === 0 && node.deadline?.passed !== false) return node
+    if (isDone(node)) return node
     if (node.lostAt !== null && node.sessions + node.jobs > 0) {
       throw new CommandFailure(
         'NODE_LOST',
@@ -55,10 +55,17 @@ export async function untilDrained(
       `${heldBy(node)}.`,
       ...work.map((each) => workLine({ ...each, cpuPercent: null })),
     ].join('\n')
-    if (left !== said) say((said = left))
+    const isAboutToRetire = node.retiring && node.sessions + node.jobs === 0
+    if (left !== said && !isAboutToRetire) say((said = left))
     await delay(POLL_MS, undefined, { signal })
     node = (await findIfPossible(nodes, name, outage)) ?? node
   }
+}
+
+function isDone({ retiring, retiredAt, sessions, jobs, deadline }: ClusterNode): boolean {
+  if (retiring) return retiredAt !== undefined
+  // Until its deadline, the node may get new work.
+  return sessions === 0 && jobs === 0 && deadline?.passed !== false
 }
 
 /** Describes the sessions and jobs of a node in words. */

@@ -1,5 +1,5 @@
-import { Command } from 'commander'
-import { NOTABLE_CLOCK_DIFFERENCE_MS } from '../../nodes/cluster-node.ts'
+import { Command, Option } from 'commander'
+import { type NodeSummary, summarizeNode } from '../../nodes/node-summary.ts'
 import { formatTime } from '../../system/formats/format-time.ts'
 import { apiCommand } from '../api-command.ts'
 import { formatAgo, parseDeadline } from '../options/times.ts'
@@ -15,6 +15,8 @@ import { heldBy, untilDrained, workLine } from '../client/until-drained.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
 
+const REASON = 'what the affected users are told about the deadline'
+
 /** `atelier node` runs a node. Its subcommands manage the nodes of a cluster. */
 export function nodeCommand(context: CliContext): Command {
   const leaf = (name: string, teaching: Teaching) =>
@@ -23,7 +25,7 @@ export function nodeCommand(context: CliContext): Command {
   const list = leaf('list', {
     summary: 'show the nodes of the cluster',
     description:
-      'Shows the nodes of the cluster: state, version, number of sessions and jobs, load per processor, when each was last seen, and since when it is up or down. Below the table, it says why a node is unhealthy or demoted.',
+      'Shows the nodes of the cluster: state, version, number of sessions and jobs, load per processor, when each was last seen, and since when it is up or down. Below the table, it says why a node is not ready.',
     examples: [
       ['atelier node list', 'as a table'],
       ['atelier node list --json', 'with all fields of the API'],
@@ -44,22 +46,35 @@ export function nodeCommand(context: CliContext): Command {
     ],
   })
     .argument('<name>', 'the name of the node, from "atelier node list"')
-    .option(
-      '--deadline <time>',
-      'when to stop what is left, such as "Tuesday 18:00", 2026-11-24T18:00, 30m or now',
-      (text) => parseDeadline(text, new Date()),
-    )
+    .addOption(deadlineOption())
     .option('--no-deadline', 'withdraw the deadline, and keep draining')
-    .option('--reason <text>', 'what the affected users are told about the deadline')
+    .option('--reason <text>', REASON)
     .option('--wait', 'wait until the node has no sessions and jobs, and its deadline has passed')
     .action((name: string, options: Options & DrainOptions, command: Command) =>
-      drainNode(context, name, merged(options, command)),
+      drainNode(context, name, { ...merged(options, command), action: 'drain' }),
+    )
+
+  const retire = leaf('retire', {
+    summary: 'let a node leave for good, once it is empty',
+    description:
+      'Closes a node to all new work, and waits until it is empty. With --deadline, its users are told, Atelier stops what is left then, and the sessions start again on other nodes. Once the command has succeeded, switch the server off: no alert fires, and the cluster forgets the node. Until then, "atelier node undrain" withdraws the retirement.',
+    examples: [
+      ['atelier node retire node-7', 'waits for as long as its sessions and jobs run'],
+      ['atelier node retire node-7 --deadline 30m', 'stops them after half an hour'],
+    ],
+  })
+    .argument('<name>', 'the name of the node')
+    .addOption(deadlineOption())
+    .option('--reason <text>', REASON)
+    .option('--no-wait', 'return at once; the state becomes "retired" when the node is empty')
+    .action((name: string, options: Options & DrainOptions, command: Command) =>
+      drainNode(context, name, { ...merged(options, command), action: 'retire' }),
     )
 
   const undrain = leaf('undrain', {
     summary: 'allow new sessions on a drained node again',
     description:
-      'Reverses "atelier node drain": the node gets new sessions and jobs again, and its deadline is withdrawn.',
+      'Reverses "atelier node drain" and "atelier node retire": the node gets new sessions and jobs again, and its deadline is withdrawn.',
     examples: [['atelier node undrain node-2', 'after maintenance of its server']],
   })
     .argument('<name>', 'the name of the node')
@@ -91,7 +106,7 @@ export function nodeCommand(context: CliContext): Command {
     )
 
   const command = describe(withConfig(new Command('node')), {
-    summary: 'run a node, or list, drain and remove nodes',
+    summary: 'run a node, or list, drain and retire nodes',
     description:
       'Without a subcommand, this runs a node, which serves the pages, the API and the traffic to sessions. It needs a database (database.url) and a Launcher on the same data directory; "atelier start" runs all three. If root starts the node, it switches to the account node.user before it serves requests. It uses the socket of a systemd socket unit if there is one. It logs JSON lines to standard error. SIGHUP reloads the configuration. SIGTERM stops the node, and sessions keep running.',
     examples: [
@@ -107,7 +122,7 @@ export function nodeCommand(context: CliContext): Command {
       const { runNode } = await import('../services/run-node.ts')
       await runNode(context, options)
     })
-  for (const each of [list, drain, undrain, declareDead, remove]) command.addCommand(each)
+  for (const each of [list, drain, retire, undrain, declareDead, remove]) command.addCommand(each)
   return command
 }
 
@@ -115,6 +130,13 @@ interface DrainOptions {
   readonly wait?: boolean
   readonly deadline?: Date | false
   readonly reason?: string
+}
+
+function deadlineOption(): Option {
+  return new Option(
+    '--deadline <time>',
+    'when to stop what is left, such as "Tuesday 18:00", 2026-11-24T18:00, 30m or now',
+  ).argParser((text) => parseDeadline(text, new Date()))
 }
 
 /** Adds the options that stand before the name of the subcommand. */
@@ -127,7 +149,7 @@ async function listNodes(context: CliContext, options: Options): Promise<void> {
   const items = await (await clusterNodes(context, options)).list()
   const rows = items.map((node) => [
     node.name,
-    stateOf(node),
+    summarize(node).state,
     node.version,
     String(node.sessions),
     String(node.jobs),
@@ -136,19 +158,19 @@ async function listNodes(context: CliContext, options: Options): Promise<void> {
     formatTime(node.lostAt ?? node.leftAt ?? node.startedAt),
   ])
   const headings = ['NAME', 'STATE', 'VERSION', 'SESSIONS', 'JOBS', 'LOAD', 'SEEN', 'SINCE']
-  const text = [textTable(headings, rows), ...items.flatMap(problemsOf)].join('\n')
+  const text = [textTable(headings, rows), ...items.flatMap(reasonLines)].join('\n')
   print(context, options, { text, json: { items } })
 }
 
 async function drainNode(
   context: CliContext,
   name: string,
-  options: Options & DrainOptions,
+  options: Options & DrainOptions & { readonly action: 'drain' | 'retire' },
 ): Promise<void> {
   const nodes = await clusterNodes(context, options)
-  const { deadline, reason } = options
+  const { action, deadline, reason } = options
   const change = { deadline: deadline === false ? null : deadline, reason }
-  const drained = await nodes.drain(name, (deadline ?? reason) === undefined ? undefined : change)
+  const drained = await nodes[action](name, (deadline ?? reason) === undefined ? undefined : change)
   const say = (left: string) => {
     // On standard error, because standard output is for the final result.
     if (!options.json) context.stderr.write(`${name} still has ${left}\n`)
@@ -161,12 +183,15 @@ async function drainNode(
       })
     : drained
   const work = node.deadline && !options.wait && !options.json ? await nodes.workOf(name) : []
-  print(context, options, { text: [lineOf(node), ...work.map(workLine)].join('\n'), json: node })
+  print(context, options, {
+    text: [lineOf(node), ...work.map(workLine), ...reasonLines(node)].join('\n'),
+    json: node,
+  })
 }
 
 async function undrainNode(context: CliContext, name: string, options: Options): Promise<void> {
   const node = await (await clusterNodes(context, options)).undrain(name)
-  print(context, options, { text: [lineOf(node), ...problemsOf(node)].join('\n'), json: node })
+  print(context, options, { text: [lineOf(node), ...reasonLines(node)].join('\n'), json: node })
 }
 
 async function declareNodeDead(
@@ -187,31 +212,16 @@ async function removeNode(context: CliContext, name: string, options: Options): 
 }
 
 function lineOf(node: ClusterNode): string {
-  return `${node.name}  ${stateOf(node)}  ${heldBy(node)}`
+  return `${node.name}  ${summarize(node).state}  ${heldBy(node)}`
 }
 
-function problemsOf({ name, health, fenceProblem }: ClusterNode): readonly string[] {
-  return [
-    ...(health?.reason ? [`${name} is ${health.state}. ${health.reason}`] : []),
-    ...(fenceProblem ? [`${name} was not switched off. ${fenceProblem}`] : []),
-  ]
+function reasonLines(node: ClusterNode): readonly string[] {
+  const { state, reason } = summarize(node)
+  return reason === null ? [] : [`${node.name} is ${state}. ${reason}`]
 }
 
-function stateOf(node: ClusterNode): string {
-  const { state, health, deadAt, draining, deadline, clockAheadMs, unreachable } = node
-  const ahead = Math.round((clockAheadMs ?? 0) / 1000)
-  const isClockWrong = Math.abs(ahead) * 1000 >= NOTABLE_CLOCK_DIFFERENCE_MS
-  const clock = `clock ${Math.abs(ahead)} s ${ahead > 0 ? 'ahead' : 'behind'}`
-  const cut = `no connection to ${unreachable.join(' and ')}`
-  const notes = [
-    ...(health?.reason ? [health.state] : []),
-    ...(deadAt ? ['dead'] : []),
-    ...(draining ? ['draining'] : []),
-    ...(deadline ? [`deadline ${formatTime(deadline.at)}`] : []),
-    ...(isClockWrong ? [clock] : []),
-    ...(unreachable.length > 0 ? [cut] : []),
-  ]
-  return [state, ...notes].join(', ')
+function summarize(node: ClusterNode): NodeSummary {
+  return summarizeNode(node, { now: Date.now(), format: formatTime })
 }
 
 async function clusterNodes(context: CliContext, options: Options): Promise<ClusterNodes> {

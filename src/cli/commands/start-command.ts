@@ -23,5 +23,7 @@ export function startCommand(context: CliContext): Command {
 
 async function start(context: CliContext, options: ConfigOptions & JsonOption): Promise<void> {
   const { startAtelier } = await import('../../supervisor/start.ts')
-  await startAtelier(await startContext(context, options, () => readConfig(context, options)))
+  await startAtelier(
+    await startContext(context, options, (onFiles) => readConfig(context, options, onFiles)),
+  )
 }

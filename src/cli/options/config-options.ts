@@ -2,8 +2,9 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Command } from 'commander'
 import { LiveConfig, type ReloadReport } from '../../config/live-config.ts'
-import { loadConfig } from '../../config/load.ts'
+import { loadConfig, type OnSecretFiles } from '../../config/load.ts'
 import { configSchema } from '../../config/schema.ts'
+import { SecretWatch } from '../../config/watch-secrets.ts'
 import type { Config } from '../../config.ts'
 import type { Log } from '../../log.ts'
 import { configMessage, RELOAD_MESSAGE, RESOLVED_CONFIG } from '../../supervisor/messages.ts'
@@ -40,7 +41,11 @@ export function configFile(
 }
 
 /** Reads the configuration. Throws ConfigError. */
-export function readConfig(context: CliContext, options: ConfigOptions): Config {
+export function readConfig(
+  context: CliContext,
+  options: ConfigOptions,
+  onSecretFiles?: OnSecretFiles,
+): Config {
   const resolved = context.environment[RESOLVED_CONFIG]
   if (resolved !== undefined && context.parent) return configSchema.parse(JSON.parse(resolved))
   const { account, environment } = context
@@ -49,19 +54,23 @@ export function readConfig(context: CliContext, options: ConfigOptions): Config 
     file: configFile(context, options),
     settings: options.set ?? [],
     dataDirectory: account.root ? '/var/lib/atelier' : join(data, 'atelier'),
+    onSecretFiles,
   })
 }
 
 /**
  * Returns a configuration for a long-running process, and a log that follows its log level. `onHangUp` reads the file
  * again. Below `atelier start`, it asks that process to do so, and gets the new configuration from there.
+ * After `watchSecrets`, a changed file with a secret needs no signal.
  */
 export function followConfig(
   context: CliContext,
   options: ConfigOptions,
   logOf: (config: Config) => Log & { level: string },
-): { live: LiveConfig; log: Log; onHangUp: () => void } {
-  const live = new LiveConfig(readConfig(context, options))
+): { live: LiveConfig; log: Log; onHangUp: () => void; watchSecrets: () => void } {
+  const secrets = new SecretWatch()
+  const read = () => readConfig(context, options, (files) => secrets.follow(files))
+  const live = new LiveConfig(read())
   const log = logOf(live.config)
   live.onChange(({ log: { level } }) => (log.level = level))
   const tell = (reports: readonly ReloadReport[]) => {
@@ -76,7 +85,8 @@ export function followConfig(
     log,
     onHangUp() {
       if (context.parent) context.parent.send(RELOAD_MESSAGE)
-      else tell(live.reload(() => readConfig(context, options)))
+      else tell(live.reload(read))
     },
+    watchSecrets: () => secrets.start(live, tell),
   }
 }

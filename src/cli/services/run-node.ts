@@ -53,7 +53,7 @@ async function runOn(
   const { listener: given, unavailable } = inherited
   const tell = (message: NodeMessage, handle?: Parameters<NonNullable<typeof parent>['send']>[1]) =>
     parent?.send(message, handle)
-  const { live, log, onHangUp } = followConfig(context, options, (config) =>
+  const { live, log, onHangUp, watchSecrets } = followConfig(context, options, (config) =>
     createLog(config.log.level, 'node'),
   )
   const warnOfSmallValues = (config: Config) => {
@@ -62,6 +62,7 @@ async function runOn(
   }
   warnOfSmallValues(live.config)
   live.onChange(warnOfSmallValues)
+  watchSecrets()
   const signal = context.stopSignal(onHangUp)
   const systemd = systemdLink(environment, pid, systemdNotifier)
   const { startNode } = await import('../../wiring/node.ts')
@@ -106,10 +107,10 @@ async function runOn(
     // Only the first node's parent may hold the socket; otherwise connections would wait for a node that has stopped.
     tell({ type: 'ready', port, signInToken }, isFirst ? node.handle : undefined)
     systemd.ready(() => node.status())
-    await ended(AbortSignal.any([signal, node.superseded]))
+    await ended(AbortSignal.any([signal, node.failed]))
     systemd.stopping()
     await node.stop()
-    node.superseded.throwIfAborted()
+    node.failed.throwIfAborted()
   } catch (error) {
     if (signal.aborted) return
     log.error({ err: error }, 'the node cannot serve')

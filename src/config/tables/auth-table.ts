@@ -139,6 +139,7 @@ export const authTable = z
       example: 'a-long-random-text-of-your-own',
       right: 'a string of 16 to 200 printable characters without spaces',
       secret: true,
+      reloadable: true,
     }),
     sign_in_url: page(
       'Where the sign-in page sends users who have not signed in through the proxy.',

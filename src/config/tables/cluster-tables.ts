@@ -28,7 +28,7 @@ const domainName = z
   .string()
   .max(190)
   .regex(/^(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\.)+[a-z0-9-]{2,63}$/)
-const strategyName = z.enum(['sessions', 'system-load', 'user-hash', 'random', 'custom'])
+const strategyName = z.enum(['sessions', 'system-load', 'user-hash', 'random', 'fill', 'custom'])
 
 /** `[cluster]`: which nodes belong together. */
 export const clusterTable = z
@@ -66,6 +66,12 @@ export const clusterTable = z
       description:
         'How long a node must be lost before cluster.fence_program switches off its server.',
       unit: 'seconds',
+    }),
+    forget_after_seconds: z.int().min(0).max(31_536_000).default(86_400).register(KEY_FACTS, {
+      description:
+        'How long a node without sessions and jobs may be off or unreachable before the cluster forgets it. A drained node stays. Dead and retired nodes stay for at most a minute.',
+      unit: 'seconds',
+      reloadable: true,
     }),
   })
   .prefault({})
@@ -167,7 +173,7 @@ export const placementTable = z
   .strictObject({
     strategy: strategyName.default('sessions').register(KEY_FACTS, {
       description:
-        'Which node gets a new session. sessions: the node with the fewest sessions. system-load: the node with the least load per processor. user-hash: always the same node for the same user. random: any node. custom: the node that placement.program chooses.',
+        'Which node gets a new session. sessions: the node with the fewest sessions. system-load: the node with the least load per processor. user-hash: always the same node for the same user. random: any node. fill: the fullest node below sessions.node_limit, so that others become empty. custom: the node that placement.program chooses.',
     }),
     program: optionalPath({
       description:

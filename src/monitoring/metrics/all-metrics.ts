@@ -4,6 +4,7 @@ import { DATABASE_METRICS } from './database-metrics.ts'
 import { JOB_METRICS } from './job-metrics.ts'
 import { LAUNCHER_METRICS } from './launcher-metrics.ts'
 import type { Metric } from './metric.ts'
+import { ROOM_METRICS } from './room-metrics.ts'
 import { SESSION_METRICS } from './session-metrics.ts'
 import { TRAFFIC_METRICS } from './traffic-metrics.ts'
 import { UPKEEP_METRICS } from './upkeep-metrics.ts'
@@ -18,6 +19,7 @@ export const ALL_METRICS: readonly MetricFacts[] = [
   ...SESSION_METRICS,
   ...TRAFFIC_METRICS,
   ...CLUSTER_METRICS,
+  ...ROOM_METRICS,
   ...DATABASE_METRICS,
   ...LAUNCHER_METRICS,
   ...JOB_METRICS,

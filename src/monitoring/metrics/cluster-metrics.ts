@@ -7,6 +7,8 @@ import type { NodeHealth } from '../../nodes/health/node-health.ts'
 interface MeasuredNode {
   readonly name: string
   readonly state: NodeState
+  /** False for a dead or retired node. */
+  readonly isExpected: boolean
   readonly health: NodeHealth
   readonly lostSessions: number
 }
@@ -55,13 +57,13 @@ export const CLUSTER_METRICS: readonly Metric<ClusterSource>[] = [
   },
   byMember(
     'atelier_node_lost',
-    '1 while a node does not respond although it was not shut down, by its name; otherwise 0.',
-    ({ state }) => state === 'failed' || state === 'lost',
+    '1 while a node does not respond although it was not shut down, retired or declared dead, by its name; otherwise 0.',
+    ({ state, isExpected }) => isExpected && (state === 'failed' || state === 'lost'),
   ),
   byMember(
     'atelier_node_offline',
-    '1 while a node is shut down and not removed, by its name; otherwise 0.',
-    ({ state }) => state === 'offline',
+    '1 while a node is shut down and not removed, retired or declared dead, by its name; otherwise 0.',
+    ({ state, isExpected }) => isExpected && state === 'offline',
   ),
   byMember(
     'atelier_node_demoted',

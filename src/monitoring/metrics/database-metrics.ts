@@ -1,3 +1,4 @@
+import { WRITE_REFUSALS, type WriteRefusal } from '../../database/database-errors.ts'
 import type { HintListener } from '../../database/hints.ts'
 import { by, type Metric, type Took } from './metric.ts'
 
@@ -7,6 +8,7 @@ interface DatabaseSource {
     readonly took: Took
     readonly failures: number
   }
+  readonly writeRefusal: WriteRefusal | undefined
   readonly hints: Pick<HintListener, 'listening' | 'record'>
   /**
    * For how many ms this node's lease has been renewed without interruption; 0 if it is not valid.
@@ -45,6 +47,14 @@ export const DATABASE_METRICS: readonly Metric<DatabaseSource>[] = [
     type: 'counter',
     help: 'Statements that failed because the database did not respond or its disk was full.',
     read: ({ database }) => database.failures,
+  },
+  {
+    name: 'atelier_database_refuses_writes',
+    type: 'gauge',
+    help: '1 while the database refuses the writes of this node for this reason, read-only or disk-full; otherwise 0.',
+    labels: ['reason'],
+    read: ({ writeRefusal }) =>
+      WRITE_REFUSALS.map((reason) => [{ reason }, Number(reason === writeRefusal)]),
   },
   {
     name: 'atelier_database_lease_held_seconds',

@@ -15,12 +15,14 @@ interface CheckHealthDeps {
   readonly launcher: Pick<LauncherClusters, 'clusterInfo'>
   readonly store: Pick<NodeStore, 'noteStartProblem'>
   readonly nodes: Pick<KnownNodes, 'get' | 'readAll'>
+  /** Returns why other nodes cannot reach this one; undefined if they can. */
+  readonly addressProblem: () => string | undefined
   readonly log: Log
 }
 
 /**
  * Asks the Launcher whether this server can start work, and copies the answer to the row of this node. The node cannot
- * check that itself, because its unit hides the homes.
+ * check that itself, because its account may not reach the homes.
  */
 export class CheckHealth implements Task {
   readonly name = 'check-health'
@@ -33,11 +35,11 @@ export class CheckHealth implements Task {
 
   /** Keeps the last result if the Launcher does not answer. Throws DATABASE_UNAVAILABLE. */
   async run(): Promise<void> {
-    const { node, cluster, launcher, store, nodes, log } = this.#deps
+    const { node, cluster, launcher, store, nodes, addressProblem, log } = this.#deps
     const info: Readonly<Record<string, unknown>> | null =
       cluster === undefined ? {} : await launcher.clusterInfo(cluster).catch(() => null)
     if (info === null) return
-    const problem = startProblem.parse(info['startProblem'])
+    const problem = addressProblem() ?? startProblem.parse(info['startProblem'])
     if (problem === (nodes.get(node)?.startProblem ?? null)) return
     await store.noteStartProblem(node, problem)
     if (problem === null) log.info('this node takes new work again')

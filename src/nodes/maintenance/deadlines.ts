@@ -10,16 +10,17 @@ const SLOW_START_MS = 60_000
 /** By how many ms a job's start or a schedule's tick may miss the edge of a maintenance, and still belong to it. */
 const MARGIN_MS = 60_000
 
-type DrainedNode = Pick<NodeRow, 'name' | 'deadline' | 'maintained'>
+type DrainedNode = Pick<NodeRow, 'name' | 'deadline' | 'maintained' | 'isRetiring'>
 
 /** True if the deadline has passed. All times in this file are in ms since 1970, by the database's clock. */
 export function hasPassed(deadline: Deadline | undefined, now: number): boolean {
   return deadline !== undefined && deadline.at.getTime() <= now
 }
 
-/** Returns the names of the nodes with a deadline after `after`. The one with the most time left is first. */
+/** Returns the names of the nodes with a deadline after `after`. The one with the most time left is first. Retiring nodes are never open. */
 export function openUntil(nodes: readonly DrainedNode[], after: number): readonly string[] {
   return nodes
+    .filter(({ isRetiring }) => !isRetiring)
     .flatMap(({ name, deadline }) => (deadline ? [{ name, at: deadline.at.getTime() }] : []))
     .filter(({ at }) => at > after)
     .toSorted((a, b) => b.at - a.at)

@@ -38,10 +38,10 @@ export class Maintenance {
     return waits || externalClusters.isShared(cluster) ? undefined : deadline
   }
 
-  /** Returns the ms until the deadline of a node, negative after it; undefined without one. */
+  /** Returns the ms until the deadline of a node, negative after it. Undefined without one, and if the node retires. */
   timeLeft(node: string): number | undefined {
-    const { deadline } = this.#deps.nodes.get(node) ?? {}
-    return deadline && deadline.at.getTime() - this.#deps.nodes.now()
+    const { deadline, isRetiring } = this.#deps.nodes.get(node) ?? {}
+    return deadline && !isRetiring ? deadline.at.getTime() - this.#deps.nodes.now() : undefined
   }
 
   /** Returns the nodes with a deadline that take work if no other node does, best first. Work that can wait needs no time left. */

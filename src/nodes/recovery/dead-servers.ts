@@ -13,7 +13,7 @@ interface DeadServersDeps {
   readonly jobStore: Pick<JobStore, 'lose' | 'unfinished' | 'update'>
   readonly sessionCache: SessionCache
   readonly unfinished: RunningJobs
-  readonly externalClusters: Pick<ExternalClusters, 'has' | 'shared'>
+  readonly externalClusters: Pick<ExternalClusters, 'names' | 'shared'>
 }
 
 /** Ends the work of servers that are certainly off. `ResumeSessions` then starts their sessions again. */
@@ -50,7 +50,7 @@ export class DeadServers {
     const reason = deadServerSentence(name)
     for (const { id, version, state, stateAt, cluster } of await jobStore.unfinished(name)) {
       // A plugin's job may still run on another host.
-      if (state !== 'Lost' || externalClusters.has(cluster)) continue
+      if (state !== 'Lost' || externalClusters.names.includes(cluster ?? '')) continue
       const ended = await jobStore.update(id, version, {
         state: 'Failed',
         reason,

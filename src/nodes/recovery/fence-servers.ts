@@ -10,6 +10,7 @@ import type { NodeRow, NodeStore } from '../cluster-node.ts'
 import type { KnownNodes } from '../known-nodes.ts'
 import type { NodeLease } from '../node-lease.ts'
 import { nodeState } from '../nodes.ts'
+import type { FindAddressUser } from './address-user.ts'
 import type { DeadServers } from './dead-servers.ts'
 import { type FenceStep, fenceStep } from './fence-step.ts'
 
@@ -17,7 +18,7 @@ const PROGRAM_MS = 90_000
 /** The time between two attempts for one server, in ms. It is longer than an attempt, so two never overlap. */
 const RETRY_MS = 120_000
 
-const STILL_ANSWERS = 'The server still answers on the network, so its sessions may be running.'
+const STILL_ANSWERS = 'A server still answers at its address, so its sessions may be running.'
 
 interface FenceServersDeps {
   readonly config: {
@@ -28,7 +29,7 @@ interface FenceServersDeps {
   readonly membership: Pick<Membership, 'get'>
   readonly lease: Pick<NodeLease, 'heldFor' | 'duration'>
   readonly sessionCache: Pick<SessionCache, 'all'>
-  readonly isServerReachable: (url: string) => Promise<boolean>
+  readonly findAddressUser: FindAddressUser
   readonly deadServers: Pick<DeadServers, 'declare'>
   readonly audit: Audit
   readonly log: Log
@@ -76,18 +77,24 @@ export class FenceServers implements Task {
   }
 
   /** Returns the problem if the server is still lost and was not switched off. */
-  async #attempt(
-    { name, url }: NodeRow,
-    program: string,
-    signal: AbortSignal,
-  ): Promise<string | undefined> {
-    const { isServerReachable, deadServers, audit, log } = this.#deps
+  async #attempt(node: NodeRow, program: string, signal: AbortSignal): Promise<string | undefined> {
+    const { findAddressUser, deadServers, audit, log } = this.#deps
+    const { name, url } = node
+    const { answers, successor } = await findAddressUser(node)
     // A node that has restarted without its database sends no gossip.
-    if (await isServerReachable(url)) return STILL_ANSWERS
+    if (answers && successor === undefined) return STILL_ANSWERS
     // That question takes seconds, in which the node may have returned.
     const { step } = (await this.#due(name)) ?? {}
     if (step === undefined) return undefined
     if (step.do === 'refuse') return step.reason
+    // The program could switch off the new owner of the address.
+    if (successor !== undefined) {
+      if (!answers) return `Its address now belongs to ${successor}, which does not respond either.`
+      log.warn({ node: name, successor }, 'another node has the address of a lost server')
+      audit.record({ action: 'node.replaced', details: { node: name, successor } })
+      await deadServers.declare(name)
+      return undefined
+    }
     const environment = { ATELIER_NODE_NAME: name, ATELIER_NODE_URL: url }
     try {
       await runSiteProgram({ program, environment, timeout: PROGRAM_MS, signal })

@@ -1,10 +1,12 @@
-import type { NodeRow, NodeState } from '../cluster-node.ts'
+import { isExpected, type NodeRow, type NodeState } from '../cluster-node.ts'
 
 export type FenceStep =
   | { readonly do: 'nothing' | 'fence' }
   | { readonly do: 'refuse'; readonly reason: string }
 
-type SeenNode = Pick<NodeRow, 'leased' | 'lostAt' | 'now'> & { readonly state: NodeState }
+type SeenNode = Pick<NodeRow, 'leased' | 'lostAt' | 'now' | 'deadAt' | 'retiredAt'> & {
+  readonly state: NodeState
+}
 
 interface FenceFacts {
   readonly nodes: readonly SeenNode[]
@@ -21,8 +23,7 @@ export function fenceStep({ state, lostAt, now }: SeenNode, facts: FenceFacts): 
   if (state !== 'lost' || lostAt === null) return { do: 'nothing' }
   // No node can renew its lease while the database is away, so that time does not count.
   if (Math.min(now.getTime() - lostAt.getTime(), connectedFor) < after) return { do: 'nothing' }
-  // Fenced servers count as missing, so that one after the other never adds up to most of them.
-  const expected = nodes.filter((each) => each.state !== 'offline')
+  const expected = nodes.filter((node) => node.state !== 'offline' && isExpected(node))
   const missing = expected.filter((each) => !each.leased || each.state === 'failed')
   if (missing.length * 2 <= expected.length) return { do: 'fence' }
   const reason = `${missing.length} of ${expected.length} nodes are missing, so the network may be the cause.`

@@ -86,7 +86,7 @@ function Tiles({ dashboard: { totals, nodes } }: { dashboard: DashboardJson }): 
     { title: 'Users', value: totals.users, more: 'with sessions or jobs' },
     { title: 'Sessions', value: totals.sessions, more: 'not ended' },
     { title: 'Jobs', value: totals.jobs, more: `plus ${totals.waiting} waiting` },
-    { title: 'Nodes', value: alive, more: `alive, of ${nodes.length}` },
+    { title: 'Nodes', value: alive, more: `running, of ${nodes.length}` },
   ]
   return (
     <dl className={styles['tiles']}>

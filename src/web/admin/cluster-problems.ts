@@ -20,7 +20,7 @@ export type LauncherState =
   | readonly { readonly name: string; readonly state: string; readonly problem: string | null }[]
   | 'silent'
 
-/** Returns what needs an administrator, missing nodes first. A node that was shut down without sessions needs none. */
+/** Returns what needs an administrator, missing nodes first. A node that was shut down without sessions needs none, nor does a dead or retired one. */
 export function clusterProblems(
   {
     nodes,
@@ -31,7 +31,7 @@ export function clusterProblems(
   now: number,
 ): readonly ClusterProblem[] {
   const here = nodes.filter(isHere)
-  const away = nodes.filter((node) => !isHere(node))
+  const away = nodes.filter((node) => !isHere(node) && !node.deadAt && !node.retiredAt)
   const isDrained =
     here.length > 0 &&
     here.every(({ draining, deadline }) => draining && deadline?.passed !== false)

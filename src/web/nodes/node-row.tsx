@@ -1,4 +1,4 @@
-import { Badge, Text } from '@mantine/core'
+import { Text } from '@mantine/core'
 import {
   IconAlertTriangle,
   IconChevronDown,
@@ -6,13 +6,13 @@ import {
   IconCircleCheck,
   IconCircleOff,
   IconCloudOff,
-  IconHeartbeat,
   IconHourglass,
   IconLogout,
+  IconRefresh,
 } from '@tabler/icons-react'
 import { type ReactNode, useId, useState } from 'react'
 import type { NodeJson } from '../../api/nodes/node-json.ts'
-import type { NodeState } from '../../nodes/cluster-node.ts'
+import type { ShownState } from '../../nodes/node-summary.ts'
 import { formatMs } from '../format/format-time.ts'
 import { sessionCount } from '../home/bulk-words.ts'
 import { Ago } from '../shell/ago.tsx'
@@ -25,23 +25,18 @@ import { UsageBar } from '../shell/usage-bar.tsx'
 import styles from './nodes.module.css'
 import { NodeButtons } from './node-buttons.tsx'
 import { NodeSessions } from './node-sessions.tsx'
-import { isHere, NODE_WORDS, nodeNotices } from './node-words.ts'
+import { isHere, NODE_WORDS, summarize } from './node-words.ts'
 import { formatBytes } from '../format/format-usage.ts'
 
-const LOOKS: Readonly<Record<NodeState, SignLook>> = {
-  alive: { icon: IconCircleCheck, tone: 'good' },
-  suspect: { icon: IconHourglass, tone: 'warn' },
-  leaving: { icon: IconLogout, tone: 'busy' },
-  failed: { icon: IconAlertTriangle, tone: 'bad' },
-  lost: { icon: IconCloudOff, tone: 'bad' },
-  offline: { icon: IconCircleOff, tone: 'quiet' },
+const LOOKS: Readonly<Record<ShownState, SignLook>> = {
+  ready: { icon: IconCircleCheck, tone: 'good' },
+  draining: { icon: IconHourglass, tone: 'warn' },
+  retired: { icon: IconLogout, tone: 'quiet' },
+  unhealthy: { icon: IconAlertTriangle, tone: 'bad' },
+  restarting: { icon: IconRefresh, tone: 'busy' },
+  unreachable: { icon: IconCloudOff, tone: 'bad' },
+  off: { icon: IconCircleOff, tone: 'quiet' },
 }
-
-const HEALTH_SIGNS = {
-  healthy: { word: 'Healthy', look: { icon: IconHeartbeat, tone: 'good' } },
-  demoted: { word: 'Demoted', look: { icon: IconAlertTriangle, tone: 'warn' } },
-  unhealthy: { word: 'Unhealthy', look: { icon: IconAlertTriangle, tone: 'bad' } },
-} as const
 
 /** A node as a row that expands to its sessions, or as a card on a narrow screen. `now` is the server's time in ms. */
 export function NodeRow({
@@ -136,22 +131,15 @@ export function NodeRow({
 }
 
 function State({ node, now }: { node: NodeJson; now: number }): ReactNode {
+  const { state, reason } = summarize(node, now)
   return (
     <>
-      <span className={styles['signs']}>
-        <NodeSign state={node.state} />
-        {isHere(node) && node.health && <Sign {...HEALTH_SIGNS[node.health.state]} />}
-        {node.draining && (
-          <Badge variant="outline" color="gray" c="var(--mantine-color-text)" tt="none">
-            Draining
-          </Badge>
-        )}
-      </span>
-      {nodeNotices(node, now).map((notice) => (
-        <Text size="xs" mt={4} key={notice}>
-          {notice}
+      <Sign look={LOOKS[state]} word={NODE_WORDS[state]} />
+      {reason !== null && (
+        <Text size="xs" mt={4} className={styles['reason']}>
+          {reason}
         </Text>
-      ))}
+      )}
     </>
   )
 }
@@ -197,10 +185,6 @@ function DatabaseLink({ node: { databaseMs, listening } }: { node: NodeJson }): 
       )}
     </>
   )
-}
-
-function NodeSign({ state }: { state: NodeState }): ReactNode {
-  return <Sign look={LOOKS[state]} word={NODE_WORDS[state]} />
 }
 
 /** A version without the time of its commit, for which the table has no room. */

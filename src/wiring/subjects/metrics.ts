@@ -10,6 +10,7 @@ import { closeServer, listen, listenOnHandle } from '../../gateway/listen.ts'
 import type { SessionProxy } from '../../gateway/proxy/session-proxy.ts'
 import { JobCounts } from '../../jobs/job-counts.ts'
 import type { RunSchedules } from '../../jobs/schedules/run-schedules.ts'
+import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import type { LauncherClusters } from '../../launcher/service/launcher.ts'
 import { BUILD_METRICS } from '../../monitoring/metrics/build-metrics.ts'
 import { CLUSTER_METRICS } from '../../monitoring/metrics/cluster-metrics.ts'
@@ -17,21 +18,25 @@ import { DATABASE_METRICS } from '../../monitoring/metrics/database-metrics.ts'
 import { JOB_METRICS } from '../../monitoring/metrics/job-metrics.ts'
 import { LAUNCHER_METRICS, type LauncherSource } from '../../monitoring/metrics/launcher-metrics.ts'
 import { metricsUrl } from '../../monitoring/metrics/metrics-url.ts'
+import { ROOM_METRICS } from '../../monitoring/metrics/room-metrics.ts'
 import { Scrape } from '../../monitoring/metrics/scrape.ts'
 import { SESSION_METRICS } from '../../monitoring/metrics/session-metrics.ts'
 import { scrapeTargets } from '../../monitoring/metrics/targets.ts'
 import { ResponseTimes, TRAFFIC_METRICS } from '../../monitoring/metrics/traffic-metrics.ts'
 import { UPKEEP_METRICS, type UpkeepSource } from '../../monitoring/metrics/upkeep-metrics.ts'
+import { isExpected } from '../../nodes/cluster-node.ts'
 import { countAlarms } from '../../nodes/gossip-events.ts'
 import { healthOf } from '../../nodes/health/node-health.ts'
 import { nodeState } from '../../nodes/nodes.ts'
 import type { PeerLinks } from '../../nodes/peers/peer-links.ts'
+import { willResume } from '../../sessions/maintenance-stops.ts'
 import { SessionStarts } from '../../sessions/session-reports.ts'
 import { isFinal } from '../../sessions/session.ts'
 import { FreeSpace } from '../../system/files/free-space.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
 import type { NodeServers } from '../servers.ts'
 import type { NodeControls } from '../subject.ts'
+import type { PlacementSubject } from './placement.ts'
 import type { SignInSubject } from './sign-in.ts'
 import type { WorkSubject } from './work.ts'
 
@@ -41,6 +46,8 @@ const CLOSE_GRACE_MS = 1000
 
 interface MetricsDeps {
   readonly work: WorkSubject
+  readonly placement: PlacementSubject
+  readonly externalClusters: Pick<ExternalClusters, 'isShared'>
   readonly ticks: RunSchedules['ticks']
   readonly webhookAttempts: DeliveryQueue['attempts']
   readonly mailDelaySeconds: () => number
@@ -133,6 +140,7 @@ function scrapeOf(opened: OpenedNode, deps: MetricsDeps): Scrape {
       nodes: nodes.all().map((row) => ({
         name: row.name,
         state: nodeState(row, membership.get(row.name)),
+        isExpected: isExpected(row),
         health: healthOf(row),
         lostSessions: sessionCache
           .all()
@@ -145,8 +153,10 @@ function scrapeOf(opened: OpenedNode, deps: MetricsDeps): Scrape {
       suspicions: alarms.suspicions,
       failures: alarms.failures,
     }))
+    .add(ROOM_METRICS, () => roomNow(opened, deps))
     .add(DATABASE_METRICS, () => ({
       database,
+      writeRefusal: deps.placement.writes.refusal,
       hints,
       leaseHeld: lease.heldFor(),
       clockAhead: lease.clockAheadMs,
@@ -166,6 +176,31 @@ function scrapeOf(opened: OpenedNode, deps: MetricsDeps): Scrape {
       wrongSecrets: deps.wrongSecrets.counts,
     }))
     .add(BUILD_METRICS, () => opened)
+}
+
+function roomNow({ live, joined }: OpenedNode, { work, placement, externalClusters }: MetricsDeps) {
+  const { gpuPool, sessionPlacement } = placement
+  const open = placement.openNodes()
+  const sessions = work.sessionCache.all().filter(({ cluster }) => cluster === null)
+  const jobs = work.runningJobs.all().filter(({ cluster }) => !externalClusters.isShared(cluster))
+  const unsubmitted = jobs.filter(({ submittedAt }) => submittedAt === null)
+  const { free, mostFree } = gpuPool.supply()
+  return {
+    open: open.map((name) => ({
+      sessions: sessions.filter(({ node, state }) => node === name && !isFinal(state)).length,
+      jobs: jobs.filter(({ node }) => node === name).length,
+      availableBytes: joined.nodes.get(name)?.memory?.availableBytes,
+    })),
+    nodeLimit: live.config.sessions.node_limit,
+    freeGpus: free,
+    waiting: {
+      session: sessions.filter((session) => isFinal(session.state) && willResume(session)).length,
+      job: unsubmitted.filter(
+        (job) => !open.includes(job.node) || gpuPool.requiredGpus(job) > mostFree,
+      ).length,
+    },
+    refusals: sessionPlacement.refusals.counts,
+  }
 }
 
 /** Returns when these certificates in PEM expire. */

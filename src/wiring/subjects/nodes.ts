@@ -5,12 +5,16 @@ import { healthRoutes } from '../../api/health.ts'
 import { nodeEventRoutes } from '../../api/nodes/node-events.ts'
 import { nodeRoutes } from '../../api/nodes/nodes.ts'
 import type { SessionExtras } from '../../api/sessions/session-json.ts'
+import type { Audit } from '../../audit/audit-event.ts'
+import { entranceOf } from '../../gateway/request-guard.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import { LogRejections } from '../../nodes/gossip-events.ts'
+import { ForgetNodes } from '../../nodes/life-cycle/forget-nodes.ts'
+import { RetireNodes } from '../../nodes/life-cycle/retire-nodes.ts'
 import { LoseNodes, RenewLease } from '../../nodes/node-lease.ts'
 import { Nodes, NodeWatch } from '../../nodes/nodes.ts'
+import type { FindAddressUser } from '../../nodes/recovery/address-user.ts'
 import type { DeadServers } from '../../nodes/recovery/dead-servers.ts'
-import { isServerReachable } from '../../nodes/recovery/server-reachable.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
 import type { NodeControls } from '../subject.ts'
 import type { PlacementSubject } from './placement.ts'
@@ -22,19 +26,32 @@ interface NodesDeps {
   readonly externalClusters: ExternalClusters
   readonly extras: SessionExtras
   readonly deadServers: DeadServers
+  readonly findAddressUser: FindAddressUser
+  readonly audit: Audit
   readonly hint: NodeControls['hint']
-  readonly superseded: NodeControls['superseded']
+  readonly exit: NodeControls['exit']
 }
 
 /** The nodes of the cluster, their leases and their health routes. */
 export function wireNodes(
   opened: OpenedNode,
-  { work, placement, externalClusters, extras, deadServers, hint, superseded }: NodesDeps,
+  {
+    work,
+    placement,
+    externalClusters,
+    extras,
+    deadServers,
+    findAddressUser,
+    audit,
+    hint,
+    exit,
+  }: NodesDeps,
 ) {
-  const { nodeStore, joined, log } = opened
+  const { live, nodeStore, joined, log } = opened
   const { membership, lease, news } = joined
   const { sessionStore, sessionCache, runningJobs } = work
   const { ready, fallbackNode } = placement
+  const entrance = () => entranceOf(live.config, joined.nodes)?.name
   const nodes = new Nodes({
     store: nodeStore,
     membership,
@@ -42,7 +59,8 @@ export function wireNodes(
     jobs: runningJobs,
     externalClusters,
     deadServers,
-    isServerReachable,
+    findAddressUser,
+    entrance,
   })
   const nodeWatch = new NodeWatch({ nodes, news })
   actOnChanges(opened, hint)
@@ -59,7 +77,7 @@ export function wireNodes(
         lease,
         sessionCache,
         processors: availableParallelism(),
-        superseded,
+        superseded: exit,
       }),
       // Metrics have the names of tasks as a label.
       { name: 'find-stand-in', period: 2000, run: () => fallbackNode.find() },
@@ -70,6 +88,17 @@ export function wireNodes(
         sessionCache,
         store: nodeStore,
         sessions: sessionStore,
+        log,
+      }),
+      new RetireNodes({ nodes: joined.nodes, store: nodeStore, externalClusters, log }),
+      new ForgetNodes({
+        nodes: joined.nodes,
+        store: nodeStore,
+        lease,
+        sessionCache,
+        entrance,
+        forgetAfterMs: () => live.config.cluster.forget_after_seconds * 1000,
+        audit,
         log,
       }),
       new LogRejections({ membership, log }),

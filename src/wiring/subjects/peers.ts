@@ -14,7 +14,7 @@ export function wirePeers(
   { work }: { readonly work: WorkSubject },
 ) {
   const { membership, nodes, lease } = joined
-  const clients = identifyClients(live.config, hops)
+  const clients = identifyClients(live.config, hops, () => live.config.auth.proxied_secret)
   const { clientOf } = clients
   const links = new PeerLinks({ membership, lease, log })
   const peers = new KnownPeers({ membership, nodes, sessions: work.sessionReader, links })

@@ -1,5 +1,6 @@
 import type { Member } from '../../../cluster/index.ts'
 import { clustersOfType, defaultCluster } from '../../config/launcher-clusters.ts'
+import { WriteWatch } from '../../database/write-watch.ts'
 import { AtelierError } from '../../errors.ts'
 import { gpuWork, heldJob } from '../../jobs/held-job.ts'
 import type { SiteImages } from '../../images/site-images.ts'
@@ -28,8 +29,11 @@ interface PlacementDeps {
 export interface PlacementSubject {
   /** The database and the Launcher. */
   readonly connected: Needs
-  /** These, and what the server needs to start work. */
+  /** These, a database that accepts writes, and what the server needs to start work. */
   readonly ready: Needs
+  readonly writes: WriteWatch
+  /** Returns the names of the nodes that take new work. */
+  readonly openNodes: () => readonly string[]
   readonly fallbackNode: FallbackNode
   readonly sessionPlacement: Placement
   /** For jobs, which count in addition to the sessions. */
@@ -49,8 +53,9 @@ export function wirePlacement(
     database: async () => void (await database.query('select 1')),
     launcher: async () => void (await launcher.list(['none'])),
   }
+  const writes = new WriteWatch({ database, log })
   const ready = {
-    database: connected.database,
+    database: () => writes.check(),
     launcher: connected.launcher,
     starts: async () => {
       if (!maintenance.canStart()) throw new AtelierError('NO_NODE')
@@ -63,13 +68,14 @@ export function wirePlacement(
   // The API answers from what these readers keep in memory.
   const catchUp = () => Promise.all([work.sessionReader.readAll(), work.jobReader.readAll()])
   const local = clustersOfType(live.config, 'local').slice(0, 1)
+  const openNodes = (): readonly string[] =>
+    membership
+      .members()
+      .filter((member) => takesSessions(member) && maintenance.canStart(member))
+      .map(({ name }) => name)
   const gpuPool: GpuPool = new GpuPool({
     nodes: () => joined.nodes.all(),
-    open: () =>
-      membership
-        .members()
-        .filter((member) => takesSessions(member) && maintenance.canStart(member))
-        .map(({ name }) => name),
+    open: openNodes,
     work: () => gpuWork(sessions(), jobs()),
     totalOf: async (user) => (await userLimits.of(user)).totalGpus,
     clusters: local[0] === defaultCluster(live.config) ? [...local, null] : local,
@@ -90,6 +96,7 @@ export function wirePlacement(
     new Placement({
       strategy,
       program,
+      nodeLimit: () => live.config.sessions.node_limit,
       sessions: counted,
       members: () => membership.members(),
       lastResorts: (mayWait: boolean) => maintenance.lastResorts(mayWait),
@@ -102,6 +109,8 @@ export function wirePlacement(
   return {
     connected,
     ready,
+    writes,
+    openNodes,
     gpuPool,
     maintenance,
     fallbackNode: new FallbackNode({ needs: ready, membership, isReady, catchUp, log }),

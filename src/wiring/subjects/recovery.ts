@@ -1,13 +1,16 @@
 import type { Audit } from '../../audit/audit-event.ts'
 import { clustersOfType } from '../../config/launcher-clusters.ts'
-import type { ExternalClusters } from '../../launcher/external-clusters.ts'
+import { listExternal } from '../../launcher/external-clusters.ts'
 import type { LauncherClient } from '../../launcher/service/client.ts'
 import { CheckHealth } from '../../nodes/health/check-health.ts'
 import { StartOutcomes } from '../../nodes/health/start-outcomes.ts'
+import { WatchAddress } from '../../nodes/life-cycle/watch-address.ts'
+import { interfaceAddresses, resolveHost } from '../../nodes/own-addresses.ts'
+import { addressUserFinder } from '../../nodes/recovery/address-user.ts'
 import { DeadServers } from '../../nodes/recovery/dead-servers.ts'
 import { FenceServers } from '../../nodes/recovery/fence-servers.ts'
-import { isServerReachable } from '../../nodes/recovery/server-reachable.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
+import type { NodeControls } from '../subject.ts'
 import type { PlacementSubject } from './placement.ts'
 import type { WorkSubject } from './work.ts'
 
@@ -15,28 +18,36 @@ interface RecoveryDeps {
   readonly work: WorkSubject
   readonly placement: PlacementSubject
   readonly launcher: LauncherClient
-  readonly externalClusters: ExternalClusters
   readonly audit: Audit
+  readonly exit: NodeControls['exit']
 }
 
 /** Unhealthy and dead servers. */
 export function wireRecovery(
-  { node, live, nodeStore, joined, log }: OpenedNode,
-  { work, placement, launcher, externalClusters, audit }: RecoveryDeps,
+  opened: OpenedNode,
+  { work, placement, launcher, audit, exit }: RecoveryDeps,
 ) {
-  const { sessionStore, sessionCache, jobStore, runningJobs } = work
+  const { node, live, database, nodeStore, peerClient, joined, log } = opened
+  const { sessionStore, sessionCache } = work
   const { nodes, membership, lease } = joined
   const [cluster] = clustersOfType(live.config, 'local')
-  const deadServers = new DeadServers({
-    nodeStore,
-    sessionStore,
-    jobStore,
-    sessionCache,
-    unfinished: runningJobs,
-    externalClusters,
+  const deadServers = wireDeadServers(opened, work)
+  const findAddressUser = addressUserFinder({ store: nodeStore, peerClient })
+  const watchAddress = new WatchAddress({
+    address: joined.address,
+    config: live.config,
+    interfaces: interfaceAddresses,
+    resolve: resolveHost,
+    restart(error) {
+      // Statements from the old address would delay the exit until their timeout.
+      database.reconnect()
+      exit(error)
+    },
   })
+  const addressProblem = () => watchAddress.problem()
   return {
     deadServers,
+    findAddressUser,
     starts: new StartOutcomes({
       placement: placement.sessionPlacement,
       store: sessionStore,
@@ -45,7 +56,8 @@ export function wireRecovery(
       log,
     }),
     tasks: [
-      new CheckHealth({ node, cluster, launcher, store: nodeStore, nodes, log }),
+      watchAddress,
+      new CheckHealth({ node, cluster, launcher, store: nodeStore, nodes, addressProblem, log }),
       new FenceServers({
         config: live.config,
         nodes,
@@ -53,11 +65,27 @@ export function wireRecovery(
         membership,
         lease,
         sessionCache,
-        isServerReachable,
+        findAddressUser,
         deadServers,
         audit,
         log,
       }),
     ],
   }
+}
+
+/** A node needs this before it joins too, if its server replaces another one. */
+export function wireDeadServers(
+  { live, nodeStore }: Pick<OpenedNode, 'live' | 'nodeStore'>,
+  { sessionStore, sessionCache, jobStore, runningJobs: unfinished }: WorkSubject,
+): DeadServers {
+  const externalClusters = listExternal(live.config.launcher.clusters)
+  return new DeadServers({
+    nodeStore,
+    sessionStore,
+    jobStore,
+    sessionCache,
+    unfinished,
+    externalClusters,
+  })
 }

@@ -13,7 +13,12 @@ import type { OpenedNode } from '../joined-cluster.ts'
 export type WorkSubject = ReturnType<typeof wireWork>
 
 /** The rows of sessions and jobs, and their copies in memory. Most subjects read both kinds, so neither kind owns them. */
-export function wireWork({ live, database, clusterKey, log }: OpenedNode) {
+export function wireWork({
+  live,
+  database,
+  clusterKey,
+  log,
+}: Pick<OpenedNode, 'live' | 'database' | 'clusterKey' | 'log'>) {
   const sessionStore = new PostgresSessionStore({
     database,
     capacity: () => ({

@@ -45,7 +45,8 @@ function nodesOf(rows: Map<string, ReturnType<typeof nodeView>>) {
     membership: new SingleMembership(local),
     sessionCache,
     jobs,
-    isServerReachable: async () => false,
+    findAddressUser: async () => ({ answers: false }),
+    entrance: () => undefined,
     deadServers: { declare: async () => undefined },
     externalClusters: { isShared: () => false },
   })

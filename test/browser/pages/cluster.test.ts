@@ -20,7 +20,7 @@ t.test('a cluster in the browser', async (t) => {
       `insert into atelier.nodes (name, installation, boot_id, url, version, lease_until, left_at)
        values ('node-gone', 'x', 'y', 'http://127.0.0.1:1', '1.0.0', now(), now())`,
     )
-    await row.getByText('Offline').waitFor()
+    await row.getByText('Off', { exact: true }).waitFor()
     await page.getByRole('button', { name: '0 sessions of node-gone' }).click()
     await page.getByText('No sessions.').waitFor()
     await page.getByRole('button', { name: 'Remove node-gone' }).click()

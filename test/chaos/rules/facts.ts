@@ -80,7 +80,8 @@ export function metDeadline(history: History, server: string, span: Span): boole
   const undrains = changesOf(history, 'undrain').filter(
     (each) => each.target === server && isAcknowledged(each) && !mayBeLost(faults, each),
   )
-  return faultsOf(history, 'deadline').some(({ target, began, lasts }) => {
+  const deadlines = faults.filter(({ kind }) => kind === 'deadline' || kind === 'retirement')
+  return deadlines.some(({ target, began, lasts }) => {
     const lifted = undrains.find(({ at }) => at >= began + lasts)?.at ?? Infinity
     return target === server && overlap({ began: began + lasts / 3, ended: lifted }, span)
   })

@@ -25,7 +25,7 @@ const CONFUSING: readonly FaultKind[] = [
   'kill-server',
   'upgrade',
 ]
-const DRAINS: readonly FaultKind[] = ['drain', 'deadline']
+const DRAINS: readonly FaultKind[] = ['drain', 'deadline', 'retirement']
 
 /** Sessions and jobs started while a healthy node had room. No node of the run has a limit. */
 export function checkStarts(history: History): readonly Finding[] {

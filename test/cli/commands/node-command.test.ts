@@ -16,6 +16,7 @@ const node = {
   joinedAt: '2026-11-01T00:00:00.000Z',
   startedAt: '2026-11-02T00:00:00.123Z',
   seenAt: '2026-11-04T00:00:00.000Z',
+  leaseUntil: '2026-11-04T00:00:40.000Z',
   leftAt: null,
   lostAt: null,
   roundTripMs: 1.5,
@@ -43,36 +44,14 @@ t.test('node list prints a table, or the API response with --json', async (t) =>
   t.match(headings, /^NAME +STATE +VERSION +SESSIONS +JOBS +LOAD +SEEN +SINCE$/)
   t.match(
     first,
-    /^node-1 {2}alive +0\.1\.0 {4}2 +0 +0\.26 {2}5m ago {2}2026-11-0[12]T\d\d:\d\d:00[+-]\d\d:\d\d$/,
+    /^node-1 {2}ready +0\.1\.0 {4}2 +0 +0\.26 {2}5m ago {2}2026-11-0[12]T\d\d:\d\d:00[+-]\d\d:\d\d$/,
   )
   t.match(
     second,
-    /^node-2 {2}lost, draining {2}0\.1\.0 {4}2 +0 {9,}5m ago {2}2026-11-0[23]T\d\d:\d\d:00[+-]\d\d:\d\d$/,
+    /^node-2 {2}unreachable {2}0\.1\.0 {4}2 +0 {9,}5m ago {2}2026-11-0[23]T\d\d:\d\d:00[+-]\d\d:\d\d$/,
   )
   const asJson = await runWith(environment, 'node', 'list', '--json')
   t.strictSame(JSON.parse(asJson.stdout), { items })
-})
-
-t.test('the list of nodes names pairs of nodes without a connection', async (t) => {
-  const items = [
-    { ...node, unreachable: ['node-2'] },
-    { ...node, name: 'node-2', unreachable: ['node-1', 'node-3'] },
-  ]
-  const { environment } = await fakeApi(t, () => [200, { items }])
-  const { stdout } = await runWith(environment, 'node', 'list')
-  t.match(stdout, /^node-1 {2}alive, no connection to node-2 /m)
-  t.match(stdout, /^node-2 {2}alive, no connection to node-1 and node-3 /m)
-})
-
-t.test('the state of a node says that its clock is wrong', async (t) => {
-  const ahead = { ...node, clockAheadMs: 41_000 }
-  const behind = { ...node, name: 'node-2', draining: true, clockAheadMs: -7000 }
-  const right = { ...node, name: 'node-3', clockAheadMs: 900 }
-  const { environment } = await fakeApi(t, () => [200, { items: [ahead, behind, right] }])
-  const { stdout } = await runWith(environment, 'node', 'list')
-  t.match(stdout, /^node-1 {2}alive, clock 41 s ahead {2}/m)
-  t.match(stdout, /^node-2 {2}alive, draining, clock 7 s behind {2}/m)
-  t.match(stdout, /^node-3 {2}alive {2}/m)
 })
 
 t.test('drains, undrains and removes a node by its name', async (t) => {
@@ -81,11 +60,11 @@ t.test('drains, undrains and removes a node by its name', async (t) => {
   )
   t.match(await runWith(environment, 'node', 'drain', 'node-1'), {
     code: 0,
-    stdout: 'node-1  alive, draining  2 sessions\n',
+    stdout: /^node-1 {2}draining {2}2 sessions\nnode-1 is draining\. It gets no new work/,
     stderr: '',
   })
   t.match(await runWith(environment, 'node', 'undrain', 'node-1'), {
-    stdout: 'node-1  alive  2 sessions\n',
+    stdout: 'node-1  ready  2 sessions\n',
   })
   t.match(await runWith(environment, 'node', 'remove', 'a/b'), { stdout: 'a/b  removed\n' })
   const asJson = await runWith(environment, 'node', 'remove', 'a/b', '--json')
@@ -114,7 +93,7 @@ t.test(
     const drain = ['node', 'drain', 'node-1', '--wait']
     t.match(await runWith((await api()).environment, ...drain), {
       code: 0,
-      stdout: 'node-1  alive, draining  0 sessions\n',
+      stdout: 'node-1  draining  0 sessions\n',
       stderr:
         'node-1 still has 2 sessions and 1 job.\nnode-1 still has 1 session.\nnode-1 still has 0 sessions and 2 jobs.\n',
     })
@@ -164,9 +143,24 @@ t.test('node drain --wait waits for the deadline, and names what holds it up', a
   })
   t.match(await runWith(environment, 'node', 'drain', 'node-1', '--deadline', '1h', '--wait'), {
     code: 0,
-    stdout: /^node-1 {2}alive, draining, deadline 2026-/,
+    stdout: /^node-1 {2}draining .*\n.*Deadline: 2026-/,
     stderr: /still has 1 session\.\n {2}s1 {2}ann {2}rstudio {2}Stopping\n$/,
   })
+})
+
+t.test('node retire waits until the cluster has found the node empty', async (t) => {
+  const retiring = { ...node, draining: true, retiring: true, sessions: 0 }
+  const retire = async (later: object, ...flags: string[]) => {
+    const { environment } = await fakeApi(t, (line) => [
+      200,
+      line === 'POST /api/v1/nodes/node-1/retire' ? retiring : { items: [later] },
+    ])
+    return runWith(environment, 'node', 'retire', 'node-1', ...flags)
+  }
+  const retired = { ...retiring, retiredAt: node.seenAt }
+  t.match(await retire(retired), { code: 0, stdout: 'node-1  retired  0 sessions' })
+  t.match(await retire(retired, '--no-wait'), { code: 0, stdout: 'node-1  draining' })
+  t.match(await retire({ ...retiring, retiring: undefined }), { code: 1, stderr: /undrained/ })
 })
 
 t.test('node drain fails if the node that answers ignores the deadline', async (t) => {
@@ -240,7 +234,7 @@ t.test('node list says why a node is unhealthy', async (t) => {
   const items = [{ ...node, health: { state: 'unhealthy', reason: 'No homes.' } }]
   const { environment } = await fakeApi(t, () => [200, { items }])
   t.match(await runWith(environment, 'node', 'list'), {
-    stdout: /alive, unhealthy.*\nnode-1 is unhealthy\. No homes\./,
+    stdout: / unhealthy .*\nnode-1 is unhealthy\. No homes\./,
   })
 })
 

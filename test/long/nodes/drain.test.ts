@@ -28,7 +28,7 @@ t.test('new sessions are spread evenly, and a drained node gets none', async (t)
       t.match({ status, body }, { status: 200, body: { name: 'node-2', draining: true } })
     } else {
       t.match(await cli.json('node', 'drain', 'node-2'), { name: 'node-2', draining: true })
-      t.match((await cli.run('node', 'list')).stdout, /^node-2 +alive, draining .* 2 /m)
+      t.match((await cli.run('node', 'list')).stdout, /^node-2 +draining .* 2 /m)
     }
     // One node spreads simultaneous starts, so node-2 would get one of them if it were not drained.
     const asked = by === 'the API' ? one : two
@@ -46,7 +46,7 @@ t.test('new sessions are spread evenly, and a drained node gets none', async (t)
       t.match(body, { name: 'node-2', draining: false })
     } else {
       t.match(await cli.json('node', 'undrain', 'node-2'), { name: 'node-2', draining: false })
-      t.match((await cli.run('node', 'list')).stdout, /^node-2 +alive +\d/m)
+      t.match((await cli.run('node', 'list')).stdout, /^node-2 +ready +\d/m)
     }
   }
   const after = await Promise.all(sessions.map((session) => ideState(user, session)))
@@ -97,7 +97,7 @@ t.test('a node that has shut down is offline and can be removed', async (t) => {
       [],
     )
   }
-  t.match((await cli.run('node', 'list')).stdout, /^node-3 +offline /m)
+  t.match((await cli.run('node', 'list')).stdout, /^node-3 +(restarting|off) /m)
   t.match(await cli.json('node', 'remove', 'node-3'), { name: 'node-3', removed: true })
   for (const node of [one, two]) {
     t.notOk(

@@ -90,6 +90,15 @@ const CASES: readonly Case[] = [
     fires: 15,
   },
   {
+    alert: 'AtelierDatabaseRefusesWrites',
+    series: {
+      'atelier_database_refuses_writes{job="atelier",node="a",reason="disk-full"}': '0x10 1x10',
+    },
+    quiet: 10,
+    fires: 15,
+    about: '{job="atelier",reason="disk-full"}',
+  },
+  {
     alert: 'AtelierClockWrong',
     series: { 'atelier_clock_ahead_seconds{node="a"}': '0.1x10 -45x10' },
     quiet: 10,

@@ -76,7 +76,7 @@ export async function tryOwnPages(t: Test, tab: Tab): Promise<void> {
       await person.waitFor('p', 'Paste this code')
       t.equal(await person.value('location.href'), `${address}/client?name=laptop&key=${key}#end`)
       await tab.navigate(`${address}/cluster`)
-      await person.waitFor('td, th', 'Alive')
+      await person.waitFor('td, th', 'Ready')
       await tab.navigate(`${address}/admin/audit`)
       await press('a', 'Download as')
       await until(() => audited('exportAudit'))

@@ -17,7 +17,7 @@ async function twoNodes(t: Test) {
     outcomes,
     healthOfA: () => nodes.readAll().then(() => healthOf(nodes.get('a') ?? {}).state),
     /** Lets the Launcher of a node report this. Undefined is no answer. */
-    report: (node: string, startProblem: string | null | undefined) => {
+    report: (node: string, startProblem: string | null | undefined, addressProblem?: string) => {
       const clusterInfo = async () =>
         startProblem === undefined ? Promise.reject(new Error('away')) : ({ startProblem } as never)
       return new CheckHealth({
@@ -26,6 +26,7 @@ async function twoNodes(t: Test) {
         launcher: { clusterInfo },
         store: nodeStore,
         nodes,
+        addressProblem: () => addressProblem,
         log: silent,
       }).run()
     },
@@ -38,6 +39,12 @@ async function twoNodes(t: Test) {
     },
   }
 }
+
+t.test('a node that has lost its address is unhealthy', async (t) => {
+  const { report, healthOfA } = await twoNodes(t)
+  await report('a', null, 'No address.')
+  t.equal(await healthOfA(), 'unhealthy')
+})
 
 t.test('an unhealthy node gets no work until its checks pass', async (t) => {
   const { start, report, drain, maintenance } = await twoNodes(t)

@@ -4,7 +4,8 @@ import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { FenceServers } from '../../../src/nodes/recovery/fence-servers.ts'
-import { isServerReachable } from '../../../src/nodes/recovery/server-reachable.ts'
+import { addressUserFinder } from '../../../src/nodes/recovery/address-user.ts'
+import { replaceServer } from '../../../src/nodes/recovery/replace-server.ts'
 import { resumedSentence } from '../../../src/sessions/maintenance-stops.ts'
 import { afterServerFailure } from '../../../src/sessions/server-failures.ts'
 import { memberOf } from '../../cluster/cluster-of.ts'
@@ -120,27 +121,39 @@ t.test(
   },
 )
 
-t.test('a server that still answers is declared dead only by force', async (t) => {
-  const cluster = await clusterOf(t, 'a', 'b', 'c')
-  const { start, lose, row } = cluster
-  const nodes = new Nodes({
-    ...cluster,
-    store: cluster.nodeStore,
-    membership: new SingleMembership(memberOf('a')),
-    jobs: { all: () => [] },
-    externalClusters: { isShared: () => false },
-    isServerReachable: async () => true,
-  })
-  const sessions = [await start({ node: 'b' }), await start({ node: 'c' })]
-  for (const name of ['b', 'c']) await lose(name)
-  await t.rejects(nodes.declareNodeDead('b'), { code: 'NODE_ONLINE', message: /--force/ })
-  await nodes.declareNodeDead('b', { force: true })
-  await nodes.removeNode('c')
-  t.strictSame(
-    sessions.map(({ id }) => row(id)?.state),
-    ['Stopped', 'Lost'],
-  )
-})
+t.test(
+  'a server that still answers is declared dead only by force, unless it is another node',
+  async (t) => {
+    const cluster = await clusterOf(t, 'a', 'b', 'c', 'd')
+    const { start, lose, row } = cluster
+    const nodes = new Nodes({
+      ...cluster,
+      store: cluster.nodeStore,
+      membership: new SingleMembership(memberOf('a')),
+      jobs: { all: () => [] },
+      externalClusters: { isShared: () => false },
+      findAddressUser: async ({ name }) => ({
+        answers: true,
+        successor: name === 'd' ? 'a' : undefined,
+      }),
+      entrance: () => undefined,
+    })
+    const sessions = [
+      await start({ node: 'b' }),
+      await start({ node: 'c' }),
+      await start({ node: 'd' }),
+    ]
+    for (const name of ['b', 'c', 'd']) await lose(name)
+    await t.rejects(nodes.declareNodeDead('b'), { code: 'NODE_ONLINE', message: /--force/ })
+    await nodes.declareNodeDead('b', { force: true })
+    await nodes.removeNode('c')
+    await nodes.declareNodeDead('d')
+    t.strictSame(
+      sessions.map(({ id }) => row(id)?.state),
+      ['Stopped', 'Lost', 'Stopped'],
+    )
+  },
+)
 
 /** Returns a cluster whose node c is lost with a session. */
 async function fencing(t: Test, script = '') {
@@ -167,7 +180,7 @@ async function fencing(t: Test, script = '') {
       get: (name: string) => (facts.gossips.includes(name) ? memberOf(name) : undefined),
     },
     lease: { heldFor: () => facts.heldFor, duration: 40_000 },
-    isServerReachable: async () => facts.answers,
+    findAddressUser: async () => facts,
     audit: { record: () => undefined },
     log: silent,
   }
@@ -185,12 +198,16 @@ t.test('one node fences a lost server, which ends its sessions', async (t) => {
   t.strictSame(await fence(), { calls: 'c\n', state: 'Stopped' })
 })
 
-t.test('sessions stay Lost if the fencing program fails', async (t) => {
-  const { fence, nodes } = await fencing(t, 'echo no route >&2; exit 3')
-  await fence()
-  t.strictSame(await fence(), { calls: 'c\n', state: 'Lost' })
-  t.match(nodes.get('c')?.fenceProblem, 'ended with 3: no route')
-})
+t.test(
+  'sessions stay Lost if the fencing program fails, and its whole error is kept',
+  async (t) => {
+    const CAUSE = 'x'.repeat(500)
+    const { fence, nodes } = await fencing(t, `printf '%s\\n' ${CAUSE} 'no route' >&2; exit 3`)
+    await fence()
+    t.strictSame(await fence(), { calls: 'c\n', state: 'Lost' })
+    t.match(nodes.get('c')?.fenceProblem, `ended with 3: ${CAUSE} | no route`)
+  },
+)
 
 const SPARED: Record<string, (site: Awaited<ReturnType<typeof fencing>>) => unknown> = {
   'most nodes are missing': ({ lose }) => lose('b'),
@@ -209,11 +226,71 @@ for (const [why, arrange] of Object.entries(SPARED)) {
   })
 }
 
-t.test('a server answers whether its port is open or closed', async (t) => {
+t.test('fencing spares the new owner of an address', async (t) => {
+  const answering = await fencing(t)
+  Object.assign(answering.facts, { answers: true, successor: 'b' })
+  t.strictSame(await answering.fence(), { calls: '', state: 'Stopped' })
+  const silentToo = await fencing(t)
+  Object.assign(silentToo.facts, { successor: 'b' })
+  t.strictSame(await silentToo.fence(), { calls: '', state: 'Lost' })
+})
+
+t.test('dead nodes do not count as missing', async (t) => {
+  const { fence, register, lose, deadServers } = await fencing(t)
+  for (const name of ['d', 'e', 'f']) {
+    await register(name)
+    await lose(name)
+    await deadServers.declare(name)
+  }
+  t.strictSame(await fence(), { calls: 'c\n', state: 'Stopped' })
+})
+
+t.test('an address belongs to a later node only if that node responds there', async (t) => {
   const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1')
   await once(server, 'listening')
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
-  t.ok(await isServerReachable(url))
+  const { register, nodeStore: store } = await clusterOf(t)
+  const old = { name: 'old', url, renewedAt: inHours(-1) }
+  for (const name of ['copy', 'new']) await register(name, undefined, { url })
+  let owner = 'old'
+  const get = async ({ name }: { name: string }) => {
+    if (name !== owner) throw new Error('refused')
+  }
+  const find = addressUserFinder({ store, peerClient: { get } })
+  t.strictSame(await find(old), { answers: true, successor: undefined })
+  owner = 'new'
+  t.strictSame(await find(old), { answers: true, successor: 'new' })
   await once(server.close(), 'close')
-  t.ok(await isServerReachable(url))
+  t.match(await find(old), { answers: true }, 'a closed port shows a running server too')
 })
+
+const REPLACEMENTS = {
+  'has its address': [{}, 'Stopped'],
+  'has another address': [{ interfaces: ['10.0.0.3'] }, 'Lost'],
+  'is the same boot with other files': [{ serverBoot: 'first' }, 'Lost'],
+  'was refused while the old one ran': [{ isRival: true }, 'Lost'],
+} as const
+for (const [title, [changes, state]] of Object.entries(REPLACEMENTS)) {
+  t.test(`sessions are ${state} if a new server with the name of theirs ${title}`, async (t) => {
+    const { register, start, lose, row, nodeStore: store, deadServers } = await clusterOf(t, 'a')
+    const old = () =>
+      register('a', undefined, { serverBoot: 'first', gossipAddress: '10.0.0.2:7946' })
+    const node = {
+      name: 'a',
+      installation: 'new',
+      serverBoot: 'second',
+      interfaces: ['10.0.0.2'],
+      ...changes,
+    }
+    await old()
+    const { id } = await start()
+    const declareDead = (name: string) => deadServers.declare(name)
+    const replace = () => replaceServer(node, { ...node, store, declareDead, log: silent })
+    await replace()
+    t.equal(row(id)?.state, 'Starting', 'a server with a lease lives')
+    if ('isRival' in node) await register('a', undefined, node).then(old)
+    await lose('a')
+    await replace()
+    t.equal(row(id)?.state, state)
+  })
+}

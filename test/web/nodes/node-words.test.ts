@@ -4,46 +4,9 @@ import {
   changedNodes,
   clusterSummary,
   nodeActions,
-  nodeNotices,
   versionsOf,
 } from '../../../src/web/nodes/node-words.ts'
 import { clusterNode } from '../../browser/node-scenes.ts'
-
-const now = new Date(2026, 0, 1, 12, 0, 0).getTime()
-const at = (minutes: number) => new Date(now + minutes * 60_000).toISOString()
-/** Formats the time like the page, in the current locale. */
-const shown = (minutes: number) =>
-  new Date(now + minutes * 60_000).toLocaleTimeString([], { hour: '2-digit', minute: '2-digit' })
-
-t.test('the notice of a node says what happened, when, and what happens next', (t) => {
-  const times = { seenAt: at(-3), leaseUntil: at(4), lostAt: null, leftAt: null }
-  const cases: [changes: Parameters<typeof clusterNode>[1], wanted: string][] = [
-    [{}, ''],
-    [{ state: 'suspect' }, 'Gets no new sessions until it responds.'],
-    [{ state: 'leaving' }, 'Shutting down or restarting. Its sessions keep running.'],
-    [
-      { state: 'failed' },
-      `Last seen ${shown(-3)}. Its sessions will be marked as lost at ${shown(4)}.`,
-    ],
-    [{ state: 'failed', leaseUntil: at(-1) }, 'Its sessions will be marked as lost in a moment.'],
-    [{ state: 'lost', lostAt: at(-2) }, `Lost since ${shown(-2)}. Its sessions come back`],
-    [{ state: 'offline', leftAt: at(-1) }, `Shut down at ${shown(-1)}. Its sessions cannot`],
-    [{ draining: true }, 'Gets no new sessions. Existing ones keep running.'],
-    [{ draining: true, sessions: 0 }, 'Has no sessions left and can be stopped.'],
-    [{ draining: true, sessions: 0, jobs: 1 }, 'Has no sessions left. Still runs 1 job.'],
-    [{ draining: true, state: 'lost', sessions: 0 }, 'when it comes back'],
-    [{ unreachable: ['b'] }, 'No connection to b. Check the network.'],
-  ]
-  for (const [changes, wanted] of cases) {
-    const said = nodeNotices(clusterNode('a', { ...times, ...changes }), now).join(' ')
-    t.ok(wanted === '' ? said === '' : said.includes(wanted), said)
-  }
-  for (const state of ['failed', 'lost', 'offline'] as const) {
-    const said = nodeNotices(clusterNode('a', { ...times, state, sessions: 0 }), now)
-    t.equal(said.length, 1, `${state}: does not mention sessions if the node has none`)
-  }
-  t.end()
-})
 
 t.test('the actions for a node depend on its state', (t) => {
   const running = ['drain'] as const
@@ -93,8 +56,8 @@ t.test('lists only versions of running nodes', (t) => {
 t.test('announces changed nodes to screen readers', (t) => {
   const before = [clusterNode('a'), clusterNode('b'), clusterNode('c')]
   const after = [clusterNode('a', { load: 3 }), clusterNode('b', { state: 'failed' })]
-  t.equal(changedNodes(before, after), 'b is now Failed. c was removed.')
-  t.equal(changedNodes(after, [...after, clusterNode('d')]), 'd is now Alive.')
+  t.equal(changedNodes(before, after), 'b is now Unreachable. c was removed.')
+  t.equal(changedNodes(after, [...after, clusterNode('d')]), 'd is now Ready.')
   t.equal(changedNodes(before, before), '')
   t.end()
 })

@@ -28,7 +28,7 @@ const LIVING = "state not in ('Finished', 'Failed', 'Killed', 'Canceled')"
  */
 const nodeOf = (name: string, access = 'null'): string => `with
   access as materialized (select atelier.require_access(${access})), node as materialized (
-  select (draining and deadline is null) or left_at is not null or lost_at is not null as closed
+  select (draining and deadline is null) or retiring_since is not null or left_at is not null or lost_at is not null as closed
   from atelier.nodes, access where name = ${name} for share of nodes)`
 const ONCE = 'on conflict (user_name, idempotency_key) where idempotency_key is not null do nothing'
 
@@ -120,7 +120,7 @@ export class PostgresJobStore extends StoreWithVariables implements JobStore {
 
   /**
    * Compares the version and updates in one statement. Counting requires a lock per user, so it is
-   * skipped for users without a limit. The further tasks of an array count like other jobs.
+   * skipped for users without a limit. The further tasks of an array count like other jobs. A retiring node starts no job.
    */
   async handOver(
     id: string,
@@ -129,8 +129,12 @@ export class PostgresJobStore extends StoreWithVariables implements JobStore {
   ): Promise<WorkbenchJob | 'waits' | undefined> {
     const isOpen = "id = $1 and version = $2 and submitted_at is null and state = 'Pending'"
     const [row] = await this.database.query<CountedRow>(
-      `with job as materialized (
+      `with holder as materialized (
+           select retiring_since is not null and lost_at is null as retires from atelier.nodes
+           where name = (select node from atelier.jobs where id = $1) for share),
+         job as materialized (
            select id, user_name, least(atelier.job_weight(jobs, true), $3::int) as weight from atelier.jobs where ${isOpen}
+             and not coalesce((select retires from holder), false)
              and not exists (select from atelier.users where user_name = jobs.user_name and locked_at is not null)),
          used as materialized (
            select case when $3::int is not null then atelier.count_jobs(user_name, id) + greatest(weight - 1, 0) end as count from job),

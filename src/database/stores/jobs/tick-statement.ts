@@ -38,7 +38,7 @@ export async function runTick(
        select id, overlap from atelier.schedules
        where id = $1 and version = $2 and enabled and next_at = $3 and next_at <= clock_timestamp() for update),
      node as materialized (
-       select (draining and deadline is null) or left_at is not null or lost_at is not null as closed
+       select (draining and deadline is null) or retiring_since is not null or left_at is not null or lost_at is not null as closed
        from atelier.nodes, due where name = $4 for share of nodes),
      seen as materialized (
        select exists (select from due) as due, coalesce((select closed from node), false) as closed,

@@ -17,7 +17,7 @@ import { PostgresStore } from '../postgres-store.ts'
 
 /** A row of the table `atelier.nodes` with the columns of `NODE_COLUMNS`. */
 type NodeTableRow = Columns<
-  Omit<NodeRow, 'deadline' | 'maintained' | 'gpus' | 'memory' | 'protocolLevel'>
+  Omit<NodeRow, 'deadline' | 'maintained' | 'gpus' | 'memory' | 'protocolLevel' | 'isRetiring'>
 > & {
   readonly deadline: Date | null
   readonly deadline_reason: string | null
@@ -27,6 +27,7 @@ type NodeTableRow = Columns<
   readonly memory_bytes: string | null
   readonly available_memory_bytes: string | null
   readonly fence_tried_at: Date | null
+  readonly retiring_since: Date | null
   // A starting node reads the table before the migrations have added these columns.
   readonly protocol_level?: number | null
   readonly protocol_boot_id?: string | null
@@ -48,14 +49,23 @@ const refusalKey = (installation: string, boot: string): string =>
 const NEWCOMER = refusalKey('excluded.installation', 'excluded.server_boot')
 
 /** SQL condition for a server that has run at the same time as the holder of the name, and so is another one. */
-const RIVAL = `coalesce((nodes.refused_installations ->> ${NEWCOMER})::timestamptz
+const isRival = (
+  key: string,
+): string => `coalesce((nodes.refused_installations ->> ${key})::timestamptz
   < greatest(nodes.renewed_at, nodes.left_at), false)`
+
+/** SQL condition for a starting node that continues the retirement in its row. A new server with that name does not. */
+const STILL_RETIRES = 'nodes.installation = excluded.installation'
+
+/** SQL for the sessions and jobs of a node that have not ended. */
+const SESSIONS = `select from atelier.sessions where node = nodes.name and state not in ('Stopped', 'Failed')`
+const JOBS = `select from atelier.jobs where node = nodes.name and state not in ('Finished', 'Failed', 'Killed', 'Canceled')`
 
 /** SQL condition under which a starting node gets a name that has a row. */
 const GETS_NAME = `case
   when nodes.installation = excluded.installation and coalesce(nodes.server_boot = excluded.server_boot, true) then true
   when ${DEAD} then true
-  when ${RIVAL} then false
+  when ${isRival(NEWCOMER)} then false
   when not (${LEASED}) then true
   else nodes.installation = excluded.installation
     and nodes.renewed_at < now() - ${EARLIER_BOOT_SILENCE_MS} * interval '1 millisecond' end`
@@ -86,6 +96,8 @@ function toNode(row: NodeTableRow): NodeRow {
     epoch: row.epoch,
     draining: row.draining,
     ...(row.deadline && { deadline: { at: row.deadline, reason: row.deadline_reason } }),
+    ...(row.retiring_since && { isRetiring: true }),
+    ...(row.retired_at && { retiredAt: row.retired_at }),
     ...(from && until && { maintained: { from, until } }),
     joinedAt: row.joined_at,
     startedAt: row.started_at,
@@ -174,6 +186,9 @@ export class PostgresNodeStore extends PostgresStore implements NodeStore {
          lease_until = excluded.lease_until, left_at = null, lost_at = null,
          maintained_from = case when ${rebooted} then nodes.left_at else nodes.maintained_from end,
          maintained_until = case when ${rebooted} then now() else nodes.maintained_until end,
+         draining = nodes.draining and (nodes.retiring_since is null or ${STILL_RETIRES}),
+         retiring_since = case when ${STILL_RETIRES} then nodes.retiring_since end,
+         retired_at = case when ${STILL_RETIRES} then nodes.retired_at end,
          database_ms = null, listening = null, clock_ahead_ms = null,
          refused_installations = nodes.refused_installations - coalesce(${NEWCOMER}, '')
        where ${GETS_NAME}
@@ -196,6 +211,15 @@ export class PostgresNodeStore extends PostgresStore implements NodeStore {
       [name, installation, serverBoot ?? ''].map(storableText),
     )
     return undefined
+  }
+
+  async predecessor(node: Pick<NewNode, 'name' | 'installation' | 'serverBoot'>) {
+    const [row] = await this.database.query<NodeTableRow>(
+      `select ${NODE_COLUMNS} from atelier.nodes
+       where name = $1 and installation <> $2 and server_boot <> $3 and not (${LEASED}) and not ${isRival('$2::text')}`,
+      [storableText(node.name), storableText(node.installation), node.serverBoot ?? null],
+    )
+    return row && toNode(row)
   }
 
   async renew({ name, bootId, lease, ...state }: Renewal): Promise<NodeRow | undefined> {
@@ -303,13 +327,52 @@ export class PostgresNodeStore extends PostgresStore implements NodeStore {
   async setDraining(
     name: string,
     draining: boolean,
-    { deadline, reason }: DeadlineChange = {},
+    change: DeadlineChange = {},
+  ): Promise<NodeRow | undefined> {
+    return this.#drain(name, { ...change, draining, retires: false })
+  }
+
+  async retire(name: string, change: DeadlineChange = {}): Promise<NodeRow | undefined> {
+    return this.#drain(name, { ...change, draining: true, retires: true })
+  }
+
+  /** Each statement that gives work to a node locks its row. So this one sees all work that has preceded `retire`. */
+  async markRetired(name: string, shared: readonly string[]): Promise<NodeRow | undefined> {
+    return this.#change(
+      `update atelier.nodes set retired_at = now()
+       where name = $1 and retiring_since is not null and retired_at is null
+         and not exists (${SESSIONS} and cluster is null)
+         and not exists (${JOBS} and submitted_at is not null and coalesce(cluster <> all($2), true))
+       returning ${NODE_COLUMNS}`,
+      [storableText(name), shared],
+    )
+  }
+
+  async forget({ name, epoch }: Pick<NodeRow, 'name' | 'epoch'>): Promise<boolean> {
+    const removed = await this.#change(
+      `delete from atelier.nodes where name = $1 and epoch = $2 and lost_at is not null
+         and not exists (${SESSIONS}) and not exists (${JOBS}) returning ${NODE_COLUMNS}`,
+      [storableText(name), epoch],
+    )
+    return removed !== undefined
+  }
+
+  async #drain(
+    name: string,
+    {
+      draining,
+      retires,
+      deadline,
+      reason,
+    }: DeadlineChange & Record<'draining' | 'retires', boolean>,
   ): Promise<NodeRow | undefined> {
     // A deadline in the past would spare the sessions that have started since.
     return this.#change(
       `update atelier.nodes set draining = $2,
          deadline = case when $3 then deadline when $4::timestamptz is not null then greatest($4, now()) end,
-         deadline_reason = case when $5 then deadline_reason else $6 end
+         deadline_reason = case when $5 then deadline_reason else $6 end,
+         retiring_since = case when $7 then coalesce(retiring_since, now()) when $2 then retiring_since end,
+         retired_at = case when $2 then retired_at end
        where name = $1 returning ${NODE_COLUMNS}`,
       [
         storableText(name),
@@ -318,6 +381,7 @@ export class PostgresNodeStore extends PostgresStore implements NodeStore {
         deadline ?? null,
         reason === undefined,
         reason ? storableText(reason) : null,
+        retires,
       ],
     )
   }

@@ -25,13 +25,14 @@ import { accessValue } from '../users/access-check.ts'
 const KEY_LIFE = "interval '24 hours'"
 /**
  * Checks the node in the statement itself, with a lock, so that a draining node gets no session
- * that was placed a moment earlier. A node with a deadline accepts sessions until then.
+ * that was placed a moment earlier. A node with a deadline accepts sessions until then, unless it retires.
  * The check of `access` comes first, so that the node is not locked while that check waits.
  */
 const nodeOf = (name: string, access: string, evenIfDrained = 'false'): string => `with
   access as materialized (select atelier.require_access(${access})), node as materialized (
   select (draining and coalesce(deadline <= now(), true) and not ${evenIfDrained})
-    or left_at is not null or lost_at is not null as closed from atelier.nodes, access where name = ${name} for share of nodes)`
+    or retiring_since is not null or left_at is not null or lost_at is not null as closed
+  from atelier.nodes, access where name = ${name} for share of nodes)`
 const stoppedFor = (code: StopCode): string =>
   `coded_stop_reason @> jsonb_build_object('code', '${code}', 'sentence', stop_reason)`
 const FOR_MAINTENANCE = stoppedFor('maintenance')

@@ -1,4 +1,4 @@
-import type { NodeRow } from '../../../nodes/cluster-node.ts'
+import { isExpected, type NodeRow } from '../../../nodes/cluster-node.ts'
 import { formatCount } from '../../../system/formats/format-count.ts'
 import { formatTime } from '../../../system/formats/format-time.ts'
 import { ownCommand } from '../../../system/own-command.ts'
@@ -21,7 +21,7 @@ export const nodes: Check = {
   async run({ peers, database }) {
     const { absent, others } = await peers()
     const db = await database()
-    const counted = absent.map(async (node) => {
+    const counted = absent.filter(isExpected).map(async (node) => {
       const [row] = await db.query<{ sessions: number }>(
         `select count(*)::int as sessions from atelier.sessions
          where node = $1 and cluster is null and state not in ('Stopped', 'Failed')`,
