@@ -5,6 +5,7 @@ import type { NodeJson } from '../../../src/api/nodes/node-json.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { TestCli } from '../../fixtures/cli.ts'
 import { startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
+import { tcpPostgres } from '../../fixtures/postgres/tcp-postgres.ts'
 import { placePlainIde } from '../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../fixtures/until.ts'
 
@@ -18,10 +19,16 @@ export async function cloud(t: Test) {
   await writeFile(fence, '#!/bin/sh\necho "$ATELIER_NODE_NAME" >> "$0.calls"\n', { mode: 0o755 })
   const jobs = join(directory, 'job-output')
   await mkdir(jobs)
+  // A node learns its address from its connection to the database.
+  const { urlOf } = await tcpPostgres(t, (place) => ({
+    listen_addresses: '0.0.0.0',
+    hba_file: place('rules.conf', 'host all all samenet scram-sha-256\n'),
+  }))
   const cluster = await startTestCluster(t, {
     nodes: 1,
     networked: true,
     spareHosts: 2,
+    ownDatabase: (host) => urlOf('atelier', host),
     settings: {
       ides: { directory: await placePlainIde(directory) },
       api: { requests_per_minute: 1_000_000 },

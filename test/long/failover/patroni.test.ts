@@ -5,14 +5,10 @@ import { chown, mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import t from 'tap'
-import { SignInLinks } from '../../../src/database/stores/auth/sign-in-links.ts'
-import { connectDatabase } from '../../../src/database/connect.ts'
 import { freePorts } from '../../../src/supervisor/start-cluster.ts'
-import { signIn } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { startTestCluster } from '../../fixtures/cluster.ts'
 import { ideState, placePlainIde } from '../../fixtures/sessions/plain-ide.ts'
-import { silent } from '../../fixtures/silent-log.ts'
 import { until } from '../../fixtures/until.ts'
 
 const MANUAL = join(import.meta.dirname, '../../../docs/administrators/database.md')
@@ -91,22 +87,14 @@ await execa('psql', ['-h', directory, '-p', String(firstPort), '-v', 'ON_ERROR_S
   input: `create role atelier login password 'a-password'; create database atelier owner atelier;`,
 })
 const url = `postgres://atelier:a-password@${members.map(({ port }) => `127.0.0.1:${port}`).join()}/atelier`
-const { nodes } = await startTestCluster(t, {
+const cluster = await startTestCluster(t, {
   nodes: 2,
-  settings: { database: { url }, ides: { directory: await placePlainIde(await dataDirectory(t)) } },
+  ownDatabase: () => url,
+  settings: { ides: { directory: await placePlainIde(await dataDirectory(t)) } },
 })
-const database = await connectDatabase({
-  source: url,
-  applicationName: 'atelier test',
-  log: silent,
-})
-const [, account = ''] =
-  /^user = "(.*)"$/m.exec(
-    await readFile(join(nodes[0]?.directory ?? '', 'atelier.toml'), 'utf8'),
-  ) ?? []
-const token = await new SignInLinks({ database }).create(account, 600_000)
-await database.close()
-const user = await signIn(`${nodes[0]?.address}/sign-in#${token}`)
+const { nodes } = cluster
+if (nodes[0] === undefined) throw new Error('there is no node')
+const user = await cluster.signIn(nodes[0])
 const session = await user.start('jupyterlab')
 await ideState(user, session, 'remember')
 
