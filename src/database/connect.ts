@@ -340,10 +340,12 @@ export function assertServerFits(server: ServerFacts): void {
 
 /**
  * Uses a statement, because connection poolers refuse unknown startup parameters. With only the
- * catalog in the search path, other roles cannot replace our functions and tables.
+ * catalog in the search path, other roles cannot replace our functions and tables. Without the
+ * keepalives, the connections of a deleted server would count against max_connections for two hours.
  */
 async function prepareConnection(client: pg.ClientBase): Promise<void> {
   await client.query(
-    `select set_config('search_path', 'pg_catalog, pg_temp', false), set_config('statement_timeout', '9000', false)`,
+    `select set_config('search_path', 'pg_catalog, pg_temp', false), set_config('statement_timeout', '9000', false),
+       set_config('tcp_keepalives_idle', '60', false), set_config('tcp_keepalives_interval', '10', false)`,
   )
 }

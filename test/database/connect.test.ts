@@ -9,13 +9,27 @@ import { parseServers } from '../../src/database/servers.ts'
 import { authority } from '../fixtures/network/authority.ts'
 import { database } from '../fixtures/database.ts'
 import { silent } from '../fixtures/silent-log.ts'
-import { tlsOnlyPostgres } from '../fixtures/postgres/tcp-postgres.ts'
+import { tcpPostgres, tlsOnlyPostgres } from '../fixtures/postgres/tcp-postgres.ts'
 import { tlsDatabase } from '../fixtures/postgres/tls-database.ts'
 import { until } from '../fixtures/until.ts'
 import { strictly } from '../fixtures/strictly.ts'
 
 const applicationName = 'atelier test'
 const server = await database(t)
+
+t.test('Postgres ends the connections of a server that has vanished', async (t) => {
+  const { urlOf } = await tcpPostgres(t, (place) => ({
+    listen_addresses: '127.0.0.1',
+    hba_file: place('rules.conf', 'host all all samehost scram-sha-256\n'),
+  }))
+  const db = await connectDatabase({
+    source: urlOf('atelier', '127.0.0.1'),
+    applicationName,
+    log: silent,
+  })
+  t.teardown(() => db.close())
+  t.strictSame(await db.query('show tcp_keepalives_idle'), [{ tcp_keepalives_idle: '60' }])
+})
 
 t.test(
   'queries fail during a server outage, and the same pool works again afterwards',

@@ -3,7 +3,8 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import t from 'tap'
-import { JobScripts, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
+import type { JobJson } from '../../../src/api/jobs/job-json.ts'
+import { JobScripts, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { startPrometheus } from '../../fixtures/prometheus.ts'
 import { ideState, untilIdeState } from '../../fixtures/sessions/plain-ide.ts'
 import { until, WAIT_LIMIT_MS } from '../../fixtures/until.ts'
@@ -23,6 +24,20 @@ const scripts = await JobScripts.in(directory)
 const ran = join(scripts.directory, 'ran')
 const script = await scripts.write('count.sh', `echo "$1" >>${ran}; echo "output of $1"`)
 
+/** Submits as clients should: again with the same key, if a busy server responds with 503. */
+async function submitPatiently(number: string): Promise<JobJson> {
+  const response = await until(async () => {
+    const attempt = await user.fetch('/api/v1/jobs', {
+      method: 'POST',
+      headers: { 'content-type': 'application/json', 'idempotency-key': `job-${number}` },
+      body: JSON.stringify({ script, args: [number] }),
+    })
+    return attempt.status !== 503 && attempt
+  })
+  if (!response.ok) throw new Error(`POST jobs: ${response.status} ${await response.text()}`)
+  return (await response.json()) as JobJson
+}
+
 await t.test('the metrics show that there is no room, and that work has found none', async (t) => {
   for (let count = 0; count < 3; count++) await user.start('jupyterlab')
   t.match(await user.request('POST', '/api/v1/sessions', { ide: 'jupyterlab' }), {
@@ -40,7 +55,7 @@ await t.test('a user works while servers come and go', async (t) => {
   const working = new AbortController()
   const work = (async () => {
     while (!working.signal.aborted) {
-      jobs.push(await submit(user, { script, args: [String(jobs.length)] }))
+      jobs.push(await submitPatiently(String(jobs.length)))
       for (const alert of await prometheus.firing()) alerts.add(alert)
       await delay(2000)
     }
