@@ -191,6 +191,8 @@ async function killServer({ server, site, lasting }: Scene): Promise<void> {
       signal(pids(), 'SIGKILL')
       return pids().length === 0
     })
+    // Otherwise the kernel would still send what the processes had written, such as a statement for the database.
+    await execa('env', commandOn(server.host, ['ss', '--kill', '--tcp', 'state', 'connected']))
     site.witness.look()
     await lasting()
     server.host.plug()
