@@ -42,7 +42,13 @@ for (const name of Object.keys(LIMITS) as (keyof typeof LIMITS)[]) {
   users[name] = await server.signIn(name)
 }
 const unlimited = await server.signIn('unlimited')
-await server.run('atelier image add shell oci-archive:/srv/image.tar --user unlimited')
+await unlimited.request('POST', '/api/v1/images', {
+  name: 'shell',
+  source: 'oci-archive:/srv/image.tar',
+})
+await until(async () =>
+  JSON.stringify(await unlimited.request('GET', '/api/v1/images')).includes('"ready"'),
+)
 const run = await bootAsGuest(t, server)
 
 /** Gives the unit a new cgroup, as after a boot. */
