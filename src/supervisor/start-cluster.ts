@@ -74,7 +74,7 @@ export async function startCluster(context: StartContext, count: number): Promis
     const address = formatAddress(host, own.port)
     stops.push(() => balancer.stop())
     const url = await superviseDatabase(context, stops)
-    const config = () => ({ ...withUser(), database: { url } })
+    const config = () => ({ ...withUser(), database: { url: live.config.database.url ?? url } })
     await runNodes(ports, config, { context, stops, identity })
     if (context.signal.aborted) return
     writeInstance(config(), { address, databaseUrl: url, user })

@@ -31,7 +31,7 @@ export async function startAtelier(context: StartContext): Promise<void> {
     const identity = await nodeIdentity(context, withUser())
     superviseLauncher(withUser, { context, stops })
     const url = await superviseDatabase(context, stops)
-    const config = () => ({ ...withUser(), database: { url } })
+    const config = () => ({ ...withUser(), database: { url: live.config.database.url ?? url } })
     const onReady = ({ isFirst, port, signInToken }: ReadyNode) => {
       if (!isFirst) return
       const address = formatAddress(live.config.server.host, port)

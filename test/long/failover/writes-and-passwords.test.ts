@@ -1,8 +1,9 @@
 import { chown, readFile, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
-import { dataDirectory } from '../../fixtures/atelier.ts'
+import { dataDirectory, startTestAtelier } from '../../fixtures/atelier.ts'
 import { startTestCluster } from '../../fixtures/cluster.ts'
+import { database } from '../../fixtures/database.ts'
 import { configure, replicatedDatabase, sql } from '../../fixtures/postgres/replicated-database.ts'
 import { ideState, placePlainIde } from '../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../fixtures/until.ts'
@@ -72,3 +73,21 @@ for (const servers of ['one server', 'two servers']) {
     })
   })
 }
+
+await t.test('atelier start gives its node the password that the file has now', async (t) => {
+  const server = await database(t)
+  const urlFile = join(await dataDirectory(t), 'url')
+  const as = (password: string) => server.url.replace(/\/\/[^@]*@/, `//rotated:${password}@`)
+  await sql(server, `create role rotated login superuser password 'first'`)
+  await writeFile(urlFile, as('first'), { mode: 0o600 })
+  const atelier = await startTestAtelier(t, [`database.url_file="${urlFile}"`])
+  await sql(server, `alter role rotated password 'second'`)
+  await sql(
+    server,
+    `select pg_terminate_backend(pid) from pg_stat_activity where usename = 'rotated'`,
+  )
+  const status = async () => (await fetch(`${atelier.address}/ready`)).status
+  await until(async () => (await status()) === 503)
+  await writeFile(urlFile, as('second'))
+  await t.resolves(until(async () => (await status()) === 200))
+})
