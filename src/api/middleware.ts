@@ -3,6 +3,7 @@ import type { Context, Middleware } from 'koa'
 import { comesFromUs } from '../auth/clients.ts'
 import type { SignIns } from '../auth/sign-ins.ts'
 import { asAtelierError, AtelierError, type ErrorCode } from '../errors.ts'
+import { requireOutputFile, requireOutputNode } from '../jobs/output/lost-output.ts'
 import type { WorkbenchJob } from '../jobs/workbench-job.ts'
 import type { Log } from '../log.ts'
 import type { FallbackNode } from '../nodes/peers/peer-client.ts'
@@ -168,6 +169,10 @@ export interface JobHolderDeps extends Pick<HolderDeps, 'apiForwarder'> {
   readonly jobFor: (caller: SignedIn, id: string) => Promise<WorkbenchJob>
   /** True if every node can read the files of all jobs. */
   readonly jobsShared: boolean
+  /** The directory with the output of jobs. */
+  readonly outputRoot: string
+  /** False for a node that was removed or forgotten. */
+  readonly isMember: (node: string) => boolean
 }
 
 /**
@@ -201,17 +206,22 @@ export function atHolder({ sessions, apiForwarder }: HolderDeps): Middleware<Sig
 
 /**
  * Forwards requests for the output of job `id` to the node that has the files; later middleware
- * runs there. Throws OUTPUT_REMOVED if the output was deleted.
+ * runs there. Throws OUTPUT_REMOVED if the output was deleted or is lost.
  */
 export function atJobsNode(deps: JobHolderDeps): Middleware<SignedIn> {
-  const { jobFor, jobsShared, apiForwarder } = deps
+  const { jobFor, jobsShared, outputRoot, isMember, apiForwarder } = deps
   return async (ctx, next) => {
     const { id } = ctx['params'] as { id: string }
     const job = await jobFor(ctx.state, id)
     if (job.outputRemovedAt !== null) throw new AtelierError('OUTPUT_REMOVED')
+    if (!jobsShared) requireOutputNode(job, isMember)
     // The node may respond even if the job is marked as lost.
     const held: Held = { id, node: job.node, state: 'Active', stateAt: job.stateAt, isJob: true }
-    if (!jobsShared && apiForwarder.toHolder(ctx.req, ctx.res, () => held)) ctx.respond = false
-    else await next()
+    if (!jobsShared && apiForwarder.toHolder(ctx.req, ctx.res, () => held)) {
+      ctx.respond = false
+      return
+    }
+    await requireOutputFile(job, outputRoot)
+    await next()
   }
 }

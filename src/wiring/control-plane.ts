@@ -10,6 +10,7 @@ import { withRoles } from '../api/others.ts'
 import { RateLimit } from '../api/rate-limit.ts'
 import { tokenFailures } from '../api/sign-in/failure-limits.ts'
 import { signedIn } from '../api/sign-in/signed-in.ts'
+import { dataPaths } from '../config.ts'
 import { PeerAssets } from '../nodes/peers/peer-assets.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 import type { Subjects } from './wire-subjects.ts'
@@ -43,7 +44,11 @@ export function controlPlane(opened: OpenedNode, subjects: Subjects, stopping: A
 }
 
 /** Creates the API without operations. It uses `apiForwarder` for requests that only another node can answer. */
-function emptyApi({ live, log }: OpenedNode, subjects: Subjects, stopping: AbortSignal): Api {
+function emptyApi(
+  { live, joined, log }: OpenedNode,
+  subjects: Subjects,
+  stopping: AbortSignal,
+): Api {
   const { apiTokens, audit } = subjects
   const { sessions, sessionTokens } = subjects.sessionSubject
   const { workbenchJobs } = subjects.jobSubject
@@ -70,6 +75,8 @@ function emptyApi({ live, log }: OpenedNode, subjects: Subjects, stopping: Abort
     atJobsNode: atJobsNode({
       jobFor: (asking, id) => jobFor(workbenchJobs, asking, id),
       jobsShared: live.config.jobs.shared,
+      outputRoot: dataPaths(live.config).jobOutput,
+      isMember: (node) => joined.nodes.get(node) !== undefined,
       apiForwarder,
     }),
     audited: auditedRequests({ audit, clientOf }),
