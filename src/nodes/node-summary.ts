@@ -52,7 +52,10 @@ interface Times {
 /** Reduces all that is known about a node to the one state that matters most to administrators. */
 export function summarizeNode(node: NodeFacts, times: Times): NodeSummary {
   if (node.retiredAt !== undefined) {
-    return { state: 'retired', reason: 'It takes no work, and its server can be switched off.' }
+    // The address of an absent node may already belong to another server.
+    const next =
+      node.state === 'alive' ? 'Its server can be switched off.' : 'The cluster forgets it soon.'
+    return { state: 'retired', reason: `It takes no work. ${next}` }
   }
   const trouble = absence(node, times) ?? impairment(node)
   if (trouble === undefined) {
@@ -60,7 +63,9 @@ export function summarizeNode(node: NodeFacts, times: Times): NodeSummary {
       ? { state: 'draining', reason: drainReason(node, times) }
       : { state: 'ready', reason: null }
   }
-  return node.draining ? { ...trouble, reason: `${trouble.reason} It stays drained.` } : trouble
+  if (!node.draining) return trouble
+  const drain = node.retiring ? 'It retires once it is empty.' : 'It stays drained.'
+  return { ...trouble, reason: `${trouble.reason} ${drain}` }
 }
 
 function absence(node: NodeFacts, { now, format }: Times): NodeSummary | undefined {
@@ -86,7 +91,7 @@ function absence(node: NodeFacts, { now, format }: Times): NodeSummary | undefin
     return { state: 'unreachable', reason: `Last seen ${format(seenAt)}.${held}` }
   }
   const next = node.fenceProblem
-    ? ` Not switched off: ${node.fenceProblem}`
+    ? ` Not switched off: ${node.fenceProblem.replace(/\.?$/, '.')}`
     : ifSessions('Its sessions come back with it, unless they were started again elsewhere.')
   return { state: 'unreachable', reason: `Lost since ${format(lostAt)}.${next}` }
 }
@@ -113,7 +118,7 @@ function drainReason({ retiring, deadline, sessions, jobs }: NodeFacts, { format
     ...(sessions > 0 ? [formatCount(sessions, 'session')] : []),
     ...(jobs > 0 ? [formatCount(jobs, 'job')] : []),
   ].join(' and ')
-  if (retiring) return `${when}It retires once it is empty.`
+  if (retiring) return `${when}It retires once it is empty${held && `, and still has ${held}`}.`
   if (deadline?.passed === false)
     return `${when}Until then it gets only work that no other node accepts.`
   if (held !== '') return `${when}It gets no new work, and still has ${held}.`

@@ -282,7 +282,7 @@ function notOnline(node: string): AtelierError {
 }
 
 function notReady(node: string): AtelierError {
-  const message = `The node ${node} cannot accept a session: it does not respond, is stopping, or has no Launcher or database.`
+  const message = `The node ${node} cannot accept a session: it retires, does not respond, is stopping, or has no Launcher or database.`
   return new AtelierError('NO_NODE', message)
 }
 

@@ -41,7 +41,7 @@ t.jobs = 4
 
 t.test('a new password of the database applies, and no other edit does', async (t) => {
   const { live, rotate } = watching(t, 'database.url', OLD_URL)
-  t.match(await rotate('postgres://other:new@db/atelier'), { about: ['database.url'] })
+  t.strictSame((await rotate('postgres://other:new@db/atelier'))?.about, ['database.url'])
   t.equal(live.config.database.url, 'postgres://other:new@db/atelier')
   t.equal(live.config.log.level, 'info')
 })
@@ -61,7 +61,8 @@ t.test('other secrets follow their files too', async (t) => {
 t.test('an invalid secret is reported without its text, and the old one stays', async (t) => {
   const { live, rotate } = watching(t, 'metrics.token', TOKEN)
   const report = await rotate('tiny')
-  t.match(report, { level: 'error', about: [/^metrics\.token_file: .* content is invalid$/] })
+  t.equal(report?.level, 'error')
+  t.match(String(report?.about), /^metrics\.token_file: .* content is invalid$/)
   t.notMatch(JSON.stringify(report), 'tiny')
   t.equal(live.config.metrics.token, TOKEN)
 })

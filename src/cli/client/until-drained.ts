@@ -18,8 +18,8 @@ const PASSING: readonly string[] = [
 
 /**
  * Waits until a drained node has no sessions and jobs and its deadline has passed, or until a retiring one has retired.
- * Returns the node. Calls `say` with
- * what is left after each change. Throws a CommandFailure if the node is undrained or removed, or is lost with its work.
+ * Returns the node. Calls `say` with what is left after each change. Throws a CommandFailure if the node is undrained or
+ * removed, or is lost with its work.
  */
 export async function untilDrained(
   nodes: Pick<ClusterNodes, 'find' | 'workOf'>,

@@ -15,8 +15,8 @@ interface CheckHealthDeps {
   readonly launcher: Pick<LauncherClusters, 'clusterInfo'>
   readonly store: Pick<NodeStore, 'noteStartProblem'>
   readonly nodes: Pick<KnownNodes, 'get' | 'readAll'>
-  /** Returns why other nodes cannot reach this one; undefined if they can. */
-  readonly addressProblem: () => string | undefined
+  /** Returns a problem that the node has found without its Launcher. */
+  readonly ownProblem: () => string | undefined
   readonly log: Log
 }
 
@@ -35,11 +35,11 @@ export class CheckHealth implements Task {
 
   /** Keeps the last result if the Launcher does not answer. Throws DATABASE_UNAVAILABLE. */
   async run(): Promise<void> {
-    const { node, cluster, launcher, store, nodes, addressProblem, log } = this.#deps
+    const { node, cluster, launcher, store, nodes, ownProblem, log } = this.#deps
     const info: Readonly<Record<string, unknown>> | null =
       cluster === undefined ? {} : await launcher.clusterInfo(cluster).catch(() => null)
     if (info === null) return
-    const problem = addressProblem() ?? startProblem.parse(info['startProblem'])
+    const problem = ownProblem() ?? startProblem.parse(info['startProblem'])
     if (problem === (nodes.get(node)?.startProblem ?? null)) return
     await store.noteStartProblem(node, problem)
     if (problem === null) log.info('this node takes new work again')

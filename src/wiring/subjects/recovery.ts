@@ -44,7 +44,12 @@ export function wireRecovery(
       exit(error)
     },
   })
-  const addressProblem = () => watchAddress.problem()
+  // A read-only database could not store its problem.
+  const ownProblem = () =>
+    watchAddress.problem() ??
+    (placement.writes.refusal === 'disk-full'
+      ? "The disk of Atelier's database is full."
+      : undefined)
   return {
     deadServers,
     findAddressUser,
@@ -57,7 +62,7 @@ export function wireRecovery(
     }),
     tasks: [
       watchAddress,
-      new CheckHealth({ node, cluster, launcher, store: nodeStore, nodes, addressProblem, log }),
+      new CheckHealth({ node, cluster, launcher, store: nodeStore, nodes, ownProblem, log }),
       new FenceServers({
         config: live.config,
         nodes,

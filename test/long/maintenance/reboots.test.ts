@@ -31,7 +31,7 @@ await t.test('the affected users are told, and can move a session', async (t) =>
   await user.openTerminal('true')
   await rstudio.value('moved <- 7')
   const listed = await drain('node-2', '--deadline 3d --reason "New kernel"')
-  t.match(listed, new RegExp(`draining, deadline .*${sessions.rstudio.id} +ada +rstudio`, 's'))
+  t.match(listed, new RegExp(`draining .*${sessions.rstudio.id} +ada +rstudio.*Deadline: `, 's'))
   const announced = /This session stops on \w+day.* for maintenance \(New kernel\)/
   for (const tab of [rstudio.page, lab, code]) await tab.getByText(announced).first().waitFor()
   await screenshot(lab, 'maintenance-jupyter')

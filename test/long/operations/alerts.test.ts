@@ -96,7 +96,7 @@ const CASES: readonly Case[] = [
     },
     quiet: 10,
     fires: 15,
-    about: '{job="atelier",reason="disk-full"}',
+    about: '{job="atelier"}',
   },
   {
     alert: 'AtelierClockWrong',

@@ -17,7 +17,7 @@ async function twoNodes(t: Test) {
     outcomes,
     healthOfA: () => nodes.readAll().then(() => healthOf(nodes.get('a') ?? {}).state),
     /** Lets the Launcher of a node report this. Undefined is no answer. */
-    report: (node: string, startProblem: string | null | undefined, addressProblem?: string) => {
+    report: (node: string, startProblem: string | null | undefined, ownProblem?: string) => {
       const clusterInfo = async () =>
         startProblem === undefined ? Promise.reject(new Error('away')) : ({ startProblem } as never)
       return new CheckHealth({
@@ -26,7 +26,7 @@ async function twoNodes(t: Test) {
         launcher: { clusterInfo },
         store: nodeStore,
         nodes,
-        addressProblem: () => addressProblem,
+        ownProblem: () => ownProblem,
         log: silent,
       }).run()
     },

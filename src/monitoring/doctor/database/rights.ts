@@ -1,5 +1,4 @@
-import { systemCode } from '../../../errors.ts'
-import { describeError } from '../../../database/database-errors.ts'
+import { describeError, findWriteRefusal } from '../../../database/database-errors.ts'
 import { tryToWrite } from '../../../database/try-out.ts'
 import { failed, ok, type Check } from '../check.ts'
 
@@ -27,7 +26,14 @@ export const rights: Check = {
       return ok(`The role ${role} can create and write tables in ${name}.`)
     } catch (error) {
       const cause = error instanceof Error && error.cause !== undefined ? error.cause : error
-      if (systemCode(cause) === '25006') {
+      const refusal = findWriteRefusal(cause)
+      if (refusal === 'disk-full') {
+        return failed(
+          `The disk of the database ${name} is full.`,
+          'Free some space on the server of Postgres.',
+        )
+      }
+      if (refusal === 'read-only') {
         return failed(
           `The database ${name} is read-only.`,
           'Point database.url to the primary server, and set default_transaction_read_only to off there.',
