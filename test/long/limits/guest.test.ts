@@ -5,7 +5,7 @@ import t from 'tap'
 import type { ApiUser } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { until } from '../../fixtures/until.ts'
-import { bootAsGuest } from './guest.ts'
+import { bootAsGuest, loadModule } from './guest.ts'
 import { debian13, runScript, startScript, UNIT } from './server.ts'
 
 const MAIN = fileURLToPath(new URL('../../../dist/src/main.js', import.meta.url))
@@ -83,6 +83,7 @@ await t.test('a job ends at its limits of memory and processes', async (t) => {
 })
 
 await t.test('a job in an image has the same limits', async (t) => {
+  await loadModule(run, 'overlay')
   const inImage = (text: string) => runScript(run, users.all, text, { options: { image: 'shell' } })
   t.equal((await inImage(`cat /version; ${SHOW_LIMITS}`)).output, `the image\n${ALL_LIMITS}`)
   t.match(await inImage('exec dd if=/dev/zero of=/dev/null bs=100M count=1'), {
