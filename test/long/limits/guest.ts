@@ -3,12 +3,11 @@ import { basename, dirname, join } from 'node:path'
 import { execa } from 'execa'
 import type { Test } from 'tap'
 import { guestKind } from '../../fixtures/guests/guest-kind.ts'
+import { fetchKernel } from '../../fixtures/guests/qemu.ts'
 import { startGuest } from '../../fixtures/guests/start-guest.ts'
 import { commandOn } from '../../fixtures/network/network.ts'
 import { until } from '../../fixtures/until.ts'
 import { type debian13, type Run, strictRun } from './server.ts'
-
-const FETCH_KERNEL = join(import.meta.dirname, '../../fixtures/guests/fetch-kernel.sh')
 
 /**
  * Shuts a container down, and boots its files at the same address in a guest, whose kernel gives cgroup v2 its
@@ -66,7 +65,7 @@ export async function bootAsGuest(
 
 /** Loads a module of the guest's kernel, which the guest's own disk does not have. */
 export async function loadModule(run: Run, name: string): Promise<void> {
-  const kernel = guestKind() === 'qemu' ? (await execa(FETCH_KERNEL)).stdout : '/usr/lib/uml'
+  const kernel = guestKind() === 'qemu' ? await fetchKernel() : '/usr/lib/uml'
   const { stdout: file } = await execa('find', [
     `${kernel}/`,
     '-name',
