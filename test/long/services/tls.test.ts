@@ -66,7 +66,7 @@ t.test('a cluster without a load balancer uses TLS for all connections', async (
     const config = ['--config', join(second.directory, 'atelier.toml')]
     const inside = [`--net=/run/netns/${second.host?.namespace}`, process.execPath, script]
     const { stdout } = await promisify(execFile)('nsenter', [...inside, 'node', 'list', ...config])
-    t.match(stdout, /node-1 .*alive/)
+    t.match(stdout, /node-1 .*ready/)
     const link = await promisify(execFile)('nsenter', [...inside, 'sign-in', ...config])
     t.match(link.stdout, /^https:\/\/bench\.example:8787\/sign-in#/)
   })
