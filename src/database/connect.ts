@@ -95,15 +95,13 @@ export class Database {
 
   /**
    * Gives new connections the user and password of a URL that names the same servers. Open connections stay, because
-   * Postgres may not know the new password yet. Returns false if nothing has changed.
+   * Postgres may not know the new password yet.
    */
-  useCredentials(url: string): boolean {
+  useCredentials(url: string): void {
     const servers = parseServers(url, this.#config.application_name ?? '')
     const { config } = this.#watch?.useServers(servers) ?? servers[0]
-    if (config.connectionString === this.#config.connectionString) return false
     this.#config = config
     this.#pool.options.connectionString = config.connectionString
-    return true
   }
 
   /** Replaces all connections, for example because this server's address has changed. */

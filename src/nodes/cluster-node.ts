@@ -239,7 +239,7 @@ export interface NodeStore {
   ): Promise<NodeRow | undefined>
   /** Drains a node for good, until an undrain; undefined if there is no such node. */
   retire(name: string, change?: DeadlineChange): Promise<NodeRow | undefined>
-  /** Marks a retiring node as retired; undefined while work runs on it. Work on the `shared` clusters does not. */
+  /** Marks a retiring node as retired; undefined while work runs on it. Jobs on the `shared` clusters do not count. */
   markRetired(name: string, shared: readonly string[]): Promise<NodeRow | undefined>
   /** Removes a node that is still lost with this epoch; false if it is not, or if a session or job of it has not ended. */
   forget(node: Pick<NodeRow, 'name' | 'epoch'>): Promise<boolean>

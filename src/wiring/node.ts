@@ -107,8 +107,12 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const peerClient = new PeerClient({ hops, trust: files.peerTrust })
   const hints = new HintListener({ config: database.config, log, isOut: () => database.isOut })
   database.onMove((config) => hints.moveTo(config))
+  let url = source()
   live.onChange(() => {
-    if (database.useCredentials(source())) hints.useConfig(database.config)
+    if (source() === url) return
+    url = source()
+    database.useCredentials(url)
+    hints.useConfig(database.config)
   })
   const nodeStore = new PostgresNodeStore({ database })
   try {
