@@ -194,12 +194,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/teams/folder/',
     'test/fixtures/nfs/',
   ],
-  nodes: [
-    'src/api/files/file-servers.ts',
-    'src/nodes/',
-    'src/sessions/placement.ts',
-    'src/wiring/',
-  ],
+  nodes: ['src/api/files/file-servers.ts', 'src/nodes/', 'src/sessions/placement', 'src/wiring/'],
   notebooks: [
     'src/api/projects/',
     'src/ides/environments/',

@@ -2,12 +2,8 @@ import { fc } from '../fixtures/properties.ts'
 import t from 'tap'
 import type { Member, MemberMeta } from '../../cluster/index.ts'
 import { AtelierError } from '../../src/errors.ts'
-import {
-  LOAD_OF_START,
-  Placement,
-  type PlacementStrategy,
-  withFresherFigures,
-} from '../../src/sessions/placement.ts'
+import { type PlacementStrategy } from '../../src/sessions/placement-strategies.ts'
+import { LOAD_OF_START, Placement, withFresherFigures } from '../../src/sessions/placement.ts'
 import type { Session, SessionState } from '../../src/sessions/session.ts'
 import { memberOf, META } from '../cluster/cluster-of.ts'
 import { session } from '../fixtures/sessions/session.ts'
