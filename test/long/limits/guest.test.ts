@@ -86,7 +86,7 @@ await t.test('a job ends at its limits of memory and processes', async (t) => {
 await t.test('a job in an image has the same limits', async (t) => {
   await loadModule(run, 'overlay')
   const inImage = (text: string) => runScript(run, users.all, text, { options: { image: 'shell' } })
-  t.match((await inImage(`cat /version; ${SHOW_LIMITS}`)).output, `the image\n${ALL_LIMITS}`)
+  t.equal((await inImage(`cat /version; ${SHOW_LIMITS}`)).output, `the image\n${ALL_LIMITS}`)
   t.match(await inImage('exec dd if=/dev/zero of=/dev/null bs=100M count=1'), {
     exitCode: 137,
     reason: /memory limit of 64 MiB/,

@@ -30,7 +30,7 @@ import {
   suspend,
   sweep,
 } from '../kit/processes.ts'
-import { RUNTIME } from './images/job-image.ts'
+import { awaitedByRuntime, withoutRuntime } from './images/runtime-processes.ts'
 import { OutputFile } from './job-files.ts'
 import { OrderMarks } from './order-marks.ts'
 import { finishDrain } from './output-drain.ts'
@@ -329,7 +329,8 @@ export class LocalJob {
   async #terminate(): Promise<void> {
     if (this.#record.image === undefined)
       return signalAll(this.#processFinder(), ['SIGTERM', 'SIGCONT'])
-    await signalAll(this.#finderWithoutRuntime(), ['SIGTERM'])
+    const find = this.#processFinder()
+    await signalAll(() => withoutRuntime(find(), this.#leader()?.pid), ['SIGTERM'])
     await signalAll(this.#processFinder(), ['SIGCONT'])
   }
 
@@ -339,13 +340,8 @@ export class LocalJob {
     if (pid === undefined) return
     const runtime = readStat(pid)?.parent
     if (runtime !== undefined && readStat(runtime)?.parent === leader.pid) return
-    await sweep(this.#finderWithoutRuntime(), 'SIGTERM')
-  }
-
-  #finderWithoutRuntime(): FindProcesses {
     const find = this.#processFinder()
-    const leader = this.#leader()?.pid
-    return () => find().filter(({ parent, command }) => parent !== leader || command !== RUNTIME)
+    await sweep(() => awaitedByRuntime(find(), leader.pid), 'SIGTERM')
   }
 
   async #sweep(first: 'SIGTERM' | 'SIGKILL'): Promise<void> {

@@ -58,6 +58,8 @@ start_time() { shift 19; echo "$1"; }
 
   # Overwrites an existing block, which also works on a full disk.
   printf '%-3s\n' "$code${terminated:+ TERM}" 1<> ending
+  # A stop that comes just now would otherwise end `mv`, and lose the exit code.
+  trap '' TERM
   mv -f ending exit
   exit
 }

@@ -216,6 +216,16 @@ t.test(
   },
 )
 
+t.test('a stop that meets the recording of the exit code does not lose it', async (t) => {
+  const scratch = shortDirectory(t)
+  const directory = JobDirectory.create(scratch, record({ status: 'Pending' }), null)
+  writeFileSync(join(scratch, 'mv'), '#!/bin/sh\nkill -TERM $$\nexec /bin/mv "$@"', { mode: 0o755 })
+  const args = ['src/launcher/plugins/local/start-job.sh', directory.path, 'sh', '-c', 'exit 9']
+  const env = { PATH: `${scratch}:${process.env['PATH']}` }
+  await once(spawn('/bin/sh', args, { env, stdio: 'ignore' }), 'exit')
+  t.equal(directory.readExitCode(), 9)
+})
+
 t.test('a job runs once, even if several leaders start it at the same time', async (t) => {
   const scratch = shortDirectory(t)
   for (let round = 0; round < 5; round++) {
