@@ -6,11 +6,17 @@ import { runInSandbox, type RunOptions } from './sandbox.ts'
 
 /** Runs a scenario within a test, prints its report, and returns its findings. */
 export async function findingsOf(t: Test, options: RunOptions): Promise<readonly RuleFinding[]> {
-  const say = (text: string) => t.comment(text.trimEnd())
+  let output = ''
+  const say = (text: string) => {
+    output += text
+    t.comment(text.trimEnd())
+  }
   const { directory, isComplete } = await runInSandbox(options, { say })
   const history = readHistory(directory)
   const findings = check(history)
   say(report(history, findings, directory))
-  t.ok(isComplete, 'the run is complete')
+  // The runner prints only failures, so the title has the error that ended the run.
+  const error = /^The run cannot continue: .*/ms.exec(output)?.[0].split('\n').slice(0, 4).join(' ')
+  t.ok(isComplete, `the run is complete${error ? `. ${error}` : ''}`)
   return findings
 }
