@@ -50,7 +50,7 @@ export async function setSecret({ recorder }: Lab, person: Person): Promise<void
   const value = `${newMark('secret', person.id)} $'"\\\n`
   const change = { key: person.id, value: digestOf(value), began: recorder.now() }
   recorder.add('value', { ...change, isCertain: false })
-  await person.api('PUT', '/secrets/LAB_SECRET', { valueBase64: btoa(value) })
+  await person.insist('PUT', '/secrets/LAB_SECRET', { valueBase64: btoa(value) })
   recorder.add('value', { ...change, isCertain: true })
 }
 

@@ -44,6 +44,7 @@ export class Person {
   readonly #deps: PersonDeps
   readonly #seen = new Set<string>()
   #turn: Promise<unknown> = Promise.resolve()
+  #changes = 0
 
   constructor(deps: PersonDeps) {
     this.#deps = deps
@@ -74,11 +75,17 @@ export class Person {
     return result
   }
 
-  /** Sends a request to the API, and records the marked texts in its answer. */
-  async request<T>(method: string, path: string, body?: object): Promise<HttpResponse<T>> {
+  /** Sends a request to the API, and records the marked texts in its answer. With `address`, it bypasses the balancer. */
+  async request<T>(
+    method: string,
+    path: string,
+    body?: object,
+    address?: string,
+  ): Promise<HttpResponse<T>> {
     const { recorder } = this.#deps
     const answer = await this.client.request<T>(method, `/api/v1${path}`, {
       ...(body && { body }),
+      ...(address && { address }),
       patience: PATIENCE_MS,
     })
     for (const mark of marksIn(JSON.stringify(answer.body))) {
@@ -96,12 +103,18 @@ export class Person {
     throw new Error(`${method} ${path}: ${errorOf(answer)}`)
   }
 
-  /** Like `api`, but repeats the request until a node answers. It accepts a refusal of a repetition, which may come too late. */
+  /**
+   * Like `api`, but repeats the request until a node answers. It accepts a refusal of a repetition, which may come too late.
+   * A change goes directly to a node. The balancer would give up a paused node, which would later apply the change again,
+   * and so undo the next one.
+   */
   async insist<T>(method: string, path: string, body?: object): Promise<T> {
+    const { servers } = this.#deps.site
     let attempts = 0
     const answer = await patiently(`${method} ${path} gets an answer`, async () => {
       attempts++
-      const each = await this.request<T>(method, path, body)
+      const node = method === 'GET' ? undefined : servers[this.#changes++ % servers.length]
+      const each = await this.request<T>(method, path, body, node && `http://${node.place}`)
       return each.status > 0 && each.status < 500 && each
     })
     if (answer.status < 300 || attempts > 1) return answer.body
