@@ -60,8 +60,11 @@ export async function workingUser(t: Test, site: Awaited<ReturnType<typeof reboo
   const read = async ({ id }: { id: string }) =>
     (await ada.request<SessionJson>('GET', `/api/v1/sessions/${id}`)).body
   const file = (name: string) => readFileSync(join(homes, 'ada', name), 'utf8')
+  const terminal = () => on('workstation', 'cat terminal')
   const untilTerminal = (pattern: RegExp) =>
-    until(async () => pattern.test(await on('workstation', 'cat terminal')))
+    until(async () => pattern.test(await terminal())).catch(async (cause: unknown) => {
+      throw new Error(`the terminal lacks ${pattern}: ${await terminal()}`, { cause })
+    })
   const openTerminal = async (line: string) => {
     const input = `{ echo '${line}; echo ready$((6 * 7))'; sleep 9999; }`
     await on(

@@ -301,7 +301,8 @@ t.test('users share team folders on two nodes', async (t) => {
     const found = async () => (await examined(['team-folders'], keys)).of('team-folders')
     t.match(await found(), /^ok: ACLs work in/)
     await execa('mount', ['-t', 'ramfs', 'ramfs', directory])
-    t.teardown(() => execa('umount', [directory]))
+    // A Launcher may just be checking the folder.
+    t.teardown(() => execa('umount', ['--lazy', directory]))
     chmodSync(directory, 0o755)
     t.match(await found(), /^failed: ACLs do not work on the file system of .* \(ENOTSUP\)/)
     t.equal((await cat.request('POST', '/api/v1/teams', { name: 'none' })).status, 409)
