@@ -132,3 +132,8 @@ t.test('the message of a tool has its cause, and no signature of an address', as
     'skopeo failed: Get "https://store.example/blob": EOF.',
   )
 })
+
+t.test('the message of a tool that has crashed is no line of its stack', async (t) => {
+  const stack = 'panic: send on closed channel\n\ngoroutine 1 [running]:\n\tmain.go:172 +0x32\n'
+  t.equal(toolMessage('umoci', stack), 'umoci failed: panic: send on closed channel.')
+})

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, statfsSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { AtelierError, errorMessage } from '../../../errors.ts'
@@ -19,6 +19,8 @@ const FIRST_RETRY_MS = 15_000
 const MAX_RETRY_MS = 900_000
 /** The exit code of flock if a job holds the lock. */
 const IN_USE = 75
+/** With less free space after a failure, the disk counts as full. */
+const MIN_FREE_BYTES = 2 ** 20
 
 const COMPLETE = /^sha256-[\da-f]{64}$/
 const UNFINISHED = '.unfinished-'
@@ -104,7 +106,11 @@ export class ImageCache implements ServerImages {
     this.#download = { image, abort }
     try {
       await this.#inWorkspace(async (folder) => {
-        await tools.fetch(image, { folder, signal: abort.signal })
+        await tools.fetch(image, { folder, signal: abort.signal }).catch((error: unknown) => {
+          // On a full disk, umoci may crash before it names the cause.
+          const { bavail, bsize } = statfsSync(folder)
+          throw bavail * bsize < MIN_FREE_BYTES ? new Error('ENOSPC', { cause: error }) : error
+        })
         renameSync(folder, imageFolder(directory, digest))
       })
       this.#failures.delete(requestKey(image))

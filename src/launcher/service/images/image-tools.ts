@@ -130,9 +130,9 @@ export function pinnedSource(source: string, digest: string): string | undefined
   return `${source.replace(/@.*$/, '').replace(/:[\w.-]+$/, '')}@${digest}`
 }
 
-/** Returns the last line of a tool's error output as a sentence. The cause is at the end of such a line. */
+/** Returns the last line of a tool's error output, or the first of a crash, as a sentence. The cause is at the end of such a line. */
 export function toolMessage(tool: string, stderr: string): string {
-  const line = stderr.trim().split('\n').at(-1) ?? ''
+  const line = /^panic: .*/m.exec(stderr)?.[0] ?? stderr.trim().split('\n').at(-1) ?? ''
   const message = (/\bmsg="(.*)"/.exec(line)?.[1] ?? line)
     .replaceAll(/\\+"/g, '"')
     // The address of a download may be signed.
