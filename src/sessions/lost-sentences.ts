@@ -1,3 +1,5 @@
+import { ERRORS } from '../errors.ts'
+
 /** Explains to its owner and to administrators why a session is Lost. */
 export function lostSentence(node: string): string {
   return `The server ${node} is lost. The session continues if the server returns, and starts again if the server has failed. You can also start it on another server now, which gives up its running code.`
@@ -7,6 +9,11 @@ export function lostSentence(node: string): string {
 export function noResponseSentence(cluster: string | null): string {
   if (cluster === null) return 'Waiting for the Launcher, which does not respond.'
   return `Waiting for the Launcher cluster ${cluster}, which does not respond.`
+}
+
+/** Returns why work waits after LAUNCHER_UNAVAILABLE. An error with its own message names the cause, such as a slow home. */
+export function unavailableSentence({ message }: Error, cluster: string | null): string {
+  return message === ERRORS.LAUNCHER_UNAVAILABLE.message ? noResponseSentence(cluster) : message
 }
 
 /** The user who stopped a session or job. */

@@ -4,8 +4,7 @@ import { ImageNotReady } from '../images/site-images.ts'
 import type { Ending } from '../launcher/end-job.ts'
 import { isFinalStatus, type Job, newClusterJobId } from '../launcher/service/job.ts'
 import { runningTime } from '../system/running-time.ts'
-import { HelperUnavailable } from './helper/helper-error.ts'
-import { noResponseSentence } from './lost-sentences.ts'
+import { noResponseSentence, unavailableSentence } from './lost-sentences.ts'
 import { nextStep, type Step } from './next-step.ts'
 import {
   isFinal,
@@ -267,8 +266,8 @@ export class ReconcileSessions implements Task {
       'a step of a session failed',
     )
     if (step.do !== 'submit' || error.code === 'DATABASE_UNAVAILABLE') return
-    if (error instanceof HelperUnavailable) return this.#recordWaitReason([session], error.message)
-    if (error.code === 'LAUNCHER_UNAVAILABLE') return this.#recordWaitReason([session])
+    if (error.code === 'LAUNCHER_UNAVAILABLE')
+      return this.#recordWaitReason([session], unavailableSentence(error, this.#deps.cluster))
     await this.#refused(session, error).catch(() => undefined)
   }
 

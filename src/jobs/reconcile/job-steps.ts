@@ -3,12 +3,11 @@ import { ImageNotReady, type SiteImages } from '../../images/site-images.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import { type Job, NOT_STARTED_CODE } from '../../launcher/service/job.ts'
 import type { Log } from '../../log.ts'
-import { HelperUnavailable } from '../../sessions/helper/helper-error.ts'
 import type { Placement } from '../../sessions/placement.ts'
 import { runningTime } from '../../system/running-time.ts'
 import { jobPlacementRequest } from '../held-job.ts'
 import type { JobRuns } from './job-runs.ts'
-import { noResponseSentence } from '../../sessions/lost-sentences.ts'
+import { unavailableSentence } from '../../sessions/lost-sentences.ts'
 import { DOES_NOT_FIT, endSentence, gpuSentence, NO_SERVER } from '../job-sentences.ts'
 import type { JobChanges, JobStore } from '../job-store.ts'
 import { newWarnings } from '../output/job-warnings.ts'
@@ -149,9 +148,8 @@ export class JobSteps {
       const endedAt = new Date()
       return this.write(job, { state: 'Failed', reason: error.message, endedAt })
     }
-    if (error instanceof HelperUnavailable) await this.recordReason(job, error.message)
-    else if (error.code === 'LAUNCHER_UNAVAILABLE')
-      await this.recordReason(job, noResponseSentence(job.cluster))
+    if (error.code === 'LAUNCHER_UNAVAILABLE')
+      await this.recordReason(job, unavailableSentence(error, job.cluster))
     throw error
   }
 

@@ -15,6 +15,8 @@ export const PLUGIN_ERROR = {
   unsupportedVersion: 10,
   /** Atelier's extension: the job's GPUs are not free now, and the same submission may succeed later. */
   gpusInUse: 100,
+  /** Atelier's extension: the user's home is slow, and the same submission may succeed later. */
+  slowHome: 101,
 } as const
 
 export class PluginError extends Error {
@@ -53,6 +55,8 @@ export function fromPluginError(error: PluginError): AtelierError {
       return asError(error, 'JOB_STATE', error.message || 'The job is not running.')
     case PLUGIN_ERROR.gpusInUse:
       return asError(error, 'GPUS_IN_USE', error.message || undefined)
+    case PLUGIN_ERROR.slowHome:
+      return asError(error, 'LAUNCHER_UNAVAILABLE', error.message || undefined)
     case PLUGIN_ERROR.pluginRestarted:
     case PLUGIN_ERROR.timeout:
     case PLUGIN_ERROR.unsupportedVersion:

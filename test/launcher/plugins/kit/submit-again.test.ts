@@ -1,6 +1,10 @@
-import t from 'tap'
+import { EventEmitter, once } from 'node:events'
+import { mock } from 'node:test'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import t, { type Test } from 'tap'
 import { type ListedJob, Unreachable } from '../../../../src/launcher/plugins/kit/batch-system.ts'
 import { folderState } from '../../../../src/launcher/plugins/kit/batch/folder-state.ts'
+import { SilentFolder } from '../../../../src/launcher/plugins/kit/batch/folders.ts'
 import {
   type BatchRecord,
   newBatchRecord,
@@ -37,7 +41,7 @@ t.test('a job that was stopped or killed is not submitted again', async (t) => {
 })
 
 /** Returns the submission to a batch system that gives this answer and never lists a job. */
-function submissionTo(answer: () => Promise<string>, { hasPermit = true } = {}) {
+function submissionTo(answer: () => Promise<string>, { hasPermit = true, folders = {} } = {}) {
   const records = new Map<string, BatchRecord>([[JOB.id, JOB]])
   let sent = 0
   const parts = {
@@ -59,6 +63,8 @@ function submissionTo(answer: () => Promise<string>, { hasPermit = true } = {}) 
       noteId: async () => true,
       movePermit: async () => hasPermit,
       readSubmission: async () => JSON.stringify(REQUEST),
+      abandon: async () => undefined,
+      ...folders,
     },
     poller: {
       expectChange: () => undefined,
@@ -106,4 +112,50 @@ t.test('a job that the batch system never confirms is refused after four attempt
   for (const _ of [1, 2, 3, 4]) await t.rejects(submission.submit(REQUEST), /does not answer/)
   await t.rejects(submission.submit(REQUEST), /not confirmed the job after 4 attempts/)
   t.equal(sent(), 4)
+})
+
+const NAMES_HOME = { errorCode: 101, message: /^Waiting for your home directory \/home\/ada,/ }
+
+t.test('a home that does not respond costs no attempt, and is named', async (t) => {
+  const store = () => Promise.reject(new SilentFolder('/f'))
+  const { submission, again, sent } = submissionTo(async () => '8', { folders: { store } })
+  for (const _ of [1, 2, 3, 4, 5, 6]) {
+    await t.rejects(submission.submit(REQUEST), NAMES_HOME)
+    await t.rejects(again(), /does not respond/)
+  }
+  t.equal(sent(), 0)
+})
+
+/** Submits a job whose folder takes longer than the first request waits, and then lets the home respond. */
+async function afterSlowHome(t: Test) {
+  mock.timers.enable({ apis: ['setTimeout'] })
+  t.teardown(() => mock.timers.reset())
+  const calls: string[] = []
+  const home = new EventEmitter()
+  const folders = {
+    create: () => (calls.push('create'), once(home, 'responds')),
+    abandon: async () => void calls.push('abandon'),
+  }
+  const { submission, sent } = submissionTo(async () => '8', { folders })
+  const first = t.rejects(submission.submit(REQUEST), NAMES_HOME)
+  await nextTurn()
+  mock.timers.tick(20_000)
+  await first
+  home.emit('responds')
+  await nextTurn()
+  t.equal(sent(), 0, 'the batch system gets nothing without a waiting request')
+  return { submission, sent, calls }
+}
+
+t.test('a repeated submission uses the folder that a slow home has written', async (t) => {
+  const { submission, sent, calls } = await afterSlowHome(t)
+  await submission.submit(REQUEST)
+  mock.timers.tick(600_000)
+  t.strictSame([sent(), calls], [1, ['create']])
+})
+
+t.test('the folder of a job that was canceled during the wait is removed', async (t) => {
+  const { sent, calls } = await afterSlowHome(t)
+  mock.timers.tick(600_000)
+  t.strictSame([sent(), calls], [0, ['create', 'abandon']])
 })

@@ -5,7 +5,7 @@ import { PluginError } from '../../../service/plugin-error.ts'
 import type { Account } from '../batch-system.ts'
 import type { AccountCommands } from './commands.ts'
 import { CANCELED, type FolderState } from './folder-state.ts'
-import { silentFolder } from './folders.ts'
+import { SilentFolder } from './folders.ts'
 import { fitsKey, parseUid } from './job-id.ts'
 import { type BatchDeps, searchId } from './deps.ts'
 import { type BatchRecord, LOST, recordFields } from './record.ts'
@@ -23,7 +23,7 @@ export async function findRecord(deps: AdoptionDeps, id: string): Promise<BatchR
   if (account === undefined) return undefined
   const path = deps.folders.pathOf(account, id)
   const folder = await deps.folders.inspect({ account, folder: path })
-  if (folder === undefined) throw silentFolder(path)
+  if (folder === undefined) throw new SilentFolder(path)
   if (folder.attempt === undefined && !folder.hasBegun) return undefined
   const job = adoptedRecord({ id, folder: path }, account, folder)
   const batchId = folder.attempt === CANCELED ? LOST : (job.batchId ?? (await searchId(deps, job)))

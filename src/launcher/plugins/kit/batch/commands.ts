@@ -12,6 +12,8 @@ import {
 import { SilentHomes } from './silent-homes.ts'
 
 const AT_ONCE = 8
+/** How long `runPatiently` waits for a home. */
+const PATIENT_SECONDS = 600
 const DEFAULT_PATH = '/usr/local/bin:/usr/bin:/bin'
 const MAX_OUTPUT_BYTES = 64 * 1_048_576
 
@@ -21,6 +23,7 @@ export class AccountCommands {
   readonly #ownUid: number
   readonly #semaphore = new Semaphore({ atOnce: AT_ONCE })
   readonly #silent: SilentHomes | undefined
+  readonly #semaphoresOfHomes = new Map<string, Semaphore>()
 
   /** With `inHomes`, the programs work in the homes of their accounts, and fail at once while a home does not respond. */
   constructor(options: { path: string | undefined; ownUid: number; inHomes?: boolean }) {
@@ -31,25 +34,37 @@ export class AccountCommands {
   }
 
   /** Runs a program to its end. Throws if it has no exit code, and a Refusal if it is not installed. */
-  async run(words: readonly string[], options: RunOptions = {}): Promise<RunResult> {
-    const { account, environment, input = '', seconds = 15 } = options
-    const { program, args, env } = this.#invocation({ words, environment }, account)
-    const { exitCode, stdout, stderr, timedOut, code } = await this.#semaphore.take(async () => {
+  run(words: readonly string[], options: RunOptions = {}): Promise<RunResult> {
+    const { account } = options
+    return this.#semaphore.take(async () => {
       if (account && this.#silent?.has(account))
         throw new Error(`${account.home} does not respond.`)
-      const result = await execa(program, args, {
-        cwd: '/',
-        env,
-        extendEnv: false,
-        input,
-        timeout: seconds * 1000,
-        killSignal: 'SIGKILL',
-        maxBuffer: MAX_OUTPUT_BYTES,
-        reject: false,
-      })
-      if (account && result.timedOut) this.#silent?.add(account)
-      return result
+      return this.#run(words, options)
     })
+  }
+
+  /** Like `run`, but waits minutes for a slow home. Meanwhile only other such programs in the same home have to wait. */
+  runPatiently(words: readonly string[], account: Account, input: string): Promise<RunResult> {
+    const semaphore =
+      this.#semaphoresOfHomes.get(account.home) ?? new Semaphore({ atOnce: AT_ONCE })
+    this.#semaphoresOfHomes.set(account.home, semaphore)
+    return semaphore.take(() => this.#run(words, { account, input, seconds: PATIENT_SECONDS }))
+  }
+
+  async #run(words: readonly string[], options: RunOptions): Promise<RunResult> {
+    const { account, environment, input = '', seconds = 15 } = options
+    const { program, args, env } = this.#invocation({ words, environment }, account)
+    const { exitCode, stdout, stderr, timedOut, code } = await execa(program, args, {
+      cwd: '/',
+      env,
+      extendEnv: false,
+      input,
+      timeout: seconds * 1000,
+      killSignal: 'SIGKILL',
+      maxBuffer: MAX_OUTPUT_BYTES,
+      reject: false,
+    })
+    if (account && timedOut) this.#silent?.add(account)
     const [name] = words
     if (code === 'ENOENT' || (exitCode === 127 && stderr.startsWith('setpriv: '))) {
       throw new Refusal(`The program ${name} is not installed on this server.`)

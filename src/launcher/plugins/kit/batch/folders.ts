@@ -13,7 +13,7 @@ const WITHDRAW = programText(new URL('scripts/withdraw-folder.sh', import.meta.u
 const INSPECT = programText(new URL('scripts/inspect-folder.sh', import.meta.url))
 const REMOVE = programText(new URL('scripts/remove-folder.sh', import.meta.url))
 
-/** How long a home directory may take to answer. Meanwhile the state of all jobs waits. */
+/** How long a home directory may take to answer. Meanwhile the state of all jobs waits. Only a new job's files get longer. */
 const SECONDS = 5
 
 /** A job, or only its account and folder. */
@@ -43,16 +43,14 @@ export class JobFolders {
     { description, submission }: { readonly description: string; readonly submission: string },
   ): Promise<boolean> {
     const args = [permitOf(job.attempt), String(Buffer.byteLength(description))]
-    const made = await this.#run(job, CREATE, args, description + submission)
-    if (made === undefined) throw silentFolder(job.folder)
+    const made = await this.#write(job, CREATE, args, description + submission)
     if (made.exitCode === 0) return made.stdout === 'created'
     throw unwritableFolder(job, made.stderr)
   }
 
   /** Stores a private file in the folder of a job, and returns its path. Throws a PluginError if that fails. */
   async store(job: BatchRecord, name: string, text: string): Promise<string> {
-    const stored = await this.#run(job, 'umask 077; exec cat >"$1/$2"', [name], text)
-    if (stored === undefined) throw silentFolder(job.folder)
+    const stored = await this.#write(job, 'umask 077; exec cat >"$1/$2"', [name], text)
     if (stored.exitCode === 0) return join(job.folder, name)
     throw unwritableFolder(job, stored.stderr)
   }
@@ -72,6 +70,11 @@ export class JobFolders {
   /** Prevents an attempt from beginning and removes its folder. Returns whether that has certainly happened. */
   async withdraw(job: BatchRecord, attempt = job.attempt): Promise<boolean> {
     return (await this.#run(job, WITHDRAW, [permitOf(attempt), job.home]))?.stdout === 'withdrawn'
+  }
+
+  /** Like `withdraw`, for a job that never reached the batch system. It waits for a slow home, and never throws. */
+  async abandon(job: BatchRecord): Promise<void> {
+    await this.#write(job, WITHDRAW, [permitOf(job.attempt), job.home], '').catch(() => undefined)
   }
 
   /** Reads the folder of a job; a missing one is like an empty one. Returns undefined if the home does not respond. */
@@ -105,21 +108,27 @@ export class JobFolders {
     return (await this.#run(job, REMOVE, marks))?.exitCode === 0
   }
 
-  #run(
-    place: Place,
-    script: string,
-    more: readonly string[],
-    input = '',
-  ): Promise<RunResult | undefined> {
-    const words = ['/bin/sh', '-c', script, 'sh', place.folder, ...more]
-    const options = { account: ownerOf(place), input, seconds: SECONDS }
-    return this.#commands.run(words, options).catch(() => undefined)
+  #run(place: Place, script: string, more: readonly string[]): Promise<RunResult | undefined> {
+    const options = { account: ownerOf(place), seconds: SECONDS }
+    return this.#commands.run(scriptWords(place, script, more), options).catch(() => undefined)
+  }
+
+  #write(job: BatchRecord, script: string, more: readonly string[], input: string) {
+    return this.#commands
+      .runPatiently(scriptWords(job, script, more), accountOf(job), input)
+      .catch(() => Promise.reject(new SilentFolder(job.folder)))
   }
 }
 
-/** Returns the error for a folder that does not respond. The Launcher may repeat the request. */
-export function silentFolder(folder: string): PluginError {
-  return new PluginError(PLUGIN_ERROR.timeout, `The directory ${folder} does not respond.`)
+function scriptWords({ folder }: Place, script: string, more: readonly string[]): string[] {
+  return ['/bin/sh', '-c', script, 'sh', folder, ...more]
+}
+
+/** A folder does not respond. The Launcher may repeat the request. */
+export class SilentFolder extends PluginError {
+  constructor(folder: string) {
+    super(PLUGIN_ERROR.timeout, `The directory ${folder} does not respond.`)
+  }
 }
 
 /** Returns the error for a folder that cannot be written. The first line of `stderr` has the cause, and later ones its effects. */

@@ -1,11 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { invalidRequest } from '../../../service/plugin-error.ts'
+import { invalidRequest, PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
 import { type SubmittedJob, submittedJob } from '../../../service/plugin-requests.ts'
 import { type ScriptOptions, Unreachable } from '../batch-system.ts'
 import { describeJob } from './adoption.ts'
+import { SilentFolder } from './folders.ts'
 import { markOf, newAttempt, newJobId } from './job-id.ts'
 import { type BatchDeps, noResponseError, toPluginError, searchId } from './deps.ts'
 import { accountOf, type BatchRecord, LOST, newBatchRecord } from './record.ts'
+import { SlowWork, UNFINISHED } from './slow-work.ts'
 import { batchVariables, VARIABLES_FILE } from '../start/batch-script.ts'
 
 /** How often a Launcher repeats the submission of a job that the batch system has lost or has not confirmed. */
@@ -22,6 +24,12 @@ interface JobSubmissionDeps extends BatchDeps {
   readonly doubt: (id: string) => void
 }
 
+/** A job whose folder is complete, and that the batch system does not know yet. */
+interface PreparedJob {
+  readonly record: BatchRecord
+  readonly request: SubmittedJob
+}
+
 /**
  * Runs each job once, even if several Launchers submit it: only the attempt with the permit in the job's folder can begin. The
  * record is on disk before the batch system gets the job, and has no `batchId` until the batch system has confirmed it.
@@ -32,6 +40,10 @@ export class JobSubmission {
   readonly #sending = new Set<string>()
   /** How many submissions of a job got no answer and were not found either. */
   readonly #unanswered = new Map<string, number>()
+  /** Only the folder is written without a waiting request, because the user may have canceled the job meanwhile. */
+  readonly #preparing = new SlowWork<PreparedJob | undefined>((prepared) => {
+    if (prepared !== undefined) void this.#deps.folders.abandon(prepared.record)
+  })
 
   constructor(deps: JobSubmissionDeps) {
     this.#deps = deps
@@ -39,7 +51,8 @@ export class JobSubmission {
 
   /**
    * Submits a job as its user and returns its id. Throws a PluginError with a message for the user if the batch system refuses
-   * the job or does not answer. The Launcher repeats a submission without an answer, which returns the first job if it exists.
+   * the job or does not answer, or if the home is slow. The Launcher repeats a submission without an answer, which returns the
+   * first job if it exists.
    */
   async submit(request: SubmittedJob): Promise<string> {
     const { system, accounts, folders } = this.#deps
@@ -49,7 +62,15 @@ export class JobSubmission {
     const record = newBatchRecord(place, request, account)
     const running = this.#submitting.get(id) ?? this.#submitOnce(record, request)
     this.#submitting.set(id, running)
-    await running.finally(() => this.#submitting.delete(id))
+    try {
+      await running
+    } catch (error) {
+      if (!(error instanceof SilentFolder)) throw error
+      const message = `Waiting for your home directory ${account.home}, which responds slowly or not at all.`
+      throw new PluginError(PLUGIN_ERROR.slowHome, message)
+    } finally {
+      this.#submitting.delete(id)
+    }
     return id
   }
 
@@ -108,10 +129,11 @@ export class JobSubmission {
     }
     log.warn({ job: job.id }, `${system.name} has lost a job before it began; submitting it again`)
     try {
+      await folders.store(job, VARIABLES_FILE, batchVariables(request))
       await this.#send({ ...job, ...change }, request)
       return undefined
     } catch (error) {
-      if (error instanceof Unreachable) jobs.change(job.id, { resubmissions: job.resubmissions })
+      if (wasNeverSent(error)) jobs.change(job.id, { resubmissions: job.resubmissions })
       const refusal = toPluginError(error)
       if (refusal === undefined) throw error
       return refusal.message
@@ -119,7 +141,7 @@ export class JobSubmission {
   }
 
   async #submitOnce(record: BatchRecord, request: SubmittedJob): Promise<void> {
-    const { system, folders, jobs, poller, log } = this.#deps
+    const { system } = this.#deps
     const { id } = record
     if (await this.#isKnown(id)) return
     if ((this.#unanswered.get(id) ?? 0) > MAX_REPEATS) {
@@ -127,11 +149,32 @@ export class JobSubmission {
       const message = `${system.name} has not confirmed the job after ${MAX_REPEATS + 1} attempts. Submit it again later.`
       throw invalidRequest(message)
     }
+    const prepared = await this.#preparing.collect(id, () => this.#prepare(record, request))
+    if (prepared === UNFINISHED) throw new SilentFolder(record.folder)
+    if (prepared !== undefined) await this.#submitPrepared(prepared)
+  }
+
+  /** Writes the folder of a job. Returns undefined if another Launcher has submitted the job. */
+  async #prepare(record: BatchRecord, request: SubmittedJob): Promise<PreparedJob | undefined> {
+    const { system, folders } = this.#deps
+    const variables = batchVariables(request)
     const content = { description: describeJob(record), submission: JSON.stringify(request) }
     if (!(await folders.create(record, content))) {
-      if (await this.#isSubmittedElsewhere(record)) return
+      if (await this.#isSubmittedElsewhere(record)) return undefined
       if (!(await folders.create(record, content))) throw noResponseError(system)
     }
+    try {
+      await folders.store(record, VARIABLES_FILE, variables)
+    } catch (error) {
+      await folders.abandon(record)
+      throw error
+    }
+    return { record, request }
+  }
+
+  async #submitPrepared({ record, request }: PreparedJob): Promise<void> {
+    const { system, folders, jobs, poller, log } = this.#deps
+    const { id } = record
     try {
       jobs.add(record)
     } catch (error) {
@@ -143,10 +186,10 @@ export class JobSubmission {
       await this.#send(record, request).finally(() => this.#sending.delete(id))
     } catch (error) {
       const refusal = toPluginError(error)
-      if (refusal !== undefined || error instanceof Unreachable) {
+      if (refusal !== undefined || wasNeverSent(error)) {
         jobs.forget(id)
         await folders.withdraw(record)
-        throw refusal ?? noResponseError(system)
+        throw refusal ?? (error instanceof SilentFolder ? error : noResponseError(system))
       }
       log.warn({ err: error, job: id }, `${system.name} did not confirm a job`)
       await poller.refresh()
@@ -160,7 +203,6 @@ export class JobSubmission {
     const script = (options?: ScriptOptions) => scriptOf(job, request, options)
     const scriptFile = (options?: ScriptOptions) =>
       folders.store(job, `submission-${job.attempt}.sh`, script(options))
-    await folders.store(job, VARIABLES_FILE, batchVariables(request))
     const facts = { request, account: accountOf(job), mark: markOf(job), stdout, stderr }
     const answer = await system.submit({ ...facts, script, scriptFile })
     const { id, notice } = typeof answer === 'string' ? { id: answer, notice: '' } : answer
@@ -196,9 +238,15 @@ export class JobSubmission {
     if (before?.batchId === undefined) await delay(OTHER_LAUNCHER_MS)
     await recall(record.id)
     if (jobs.get(record.id) !== undefined) return true
-    if (before !== undefined && (await folders.withdraw(record, before.attempt))) return false
+    if (before === undefined) throw new SilentFolder(record.folder)
+    if (await folders.withdraw(record, before.attempt)) return false
     throw noResponseError(system)
   }
+}
+
+/** Returns whether a submission has failed before the batch system could get it. Such a failure counts as no attempt. */
+function wasNeverSent(error: unknown): boolean {
+  return error instanceof Unreachable || error instanceof SilentFolder
 }
 
 /** Reads the request in a job's folder. The user may have changed it, which only concerns jobs of this user. */
