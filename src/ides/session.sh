@@ -80,8 +80,8 @@ enter_session_environment() {
   export ATELIER_ENVIRONMENT="$environment" ATELIER_R_ENVIRONMENT="$r_environment"
   if [ -n "$environment" ]; then enter_environment; fi
   case "$environment" in '' | "$home"/.virtualenvs/* | "$ATELIER_DIRECTORY"/*) ;; *) note_environment "$environment" ;; esac
-  # The startup files of a terminal would otherwise hide the programs of an image.
-  ATELIER_PATH=${PATH%"$login"}${ATELIER_IMAGE_PATH:+$ATELIER_IMAGE_PATH:}
+  # The startup files of a terminal would otherwise hide the programs of modules and of an image.
+  ATELIER_PATH=${PATH%"$login"}${ATELIER_MODULE_PATH:-}${ATELIER_IMAGE_PATH:+$ATELIER_IMAGE_PATH:}
   export PATH ATELIER_PATH
   offer_program enter ides/environments/terminal/enter.sh
   offer_program bashrc ides/environments/terminal/bashrc.sh

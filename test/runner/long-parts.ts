@@ -285,6 +285,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/launcher/plugins/slurm/site.ts',
     'src/monitoring/doctor/slurm/',
     'src/ides/environments/python/container-python.sh',
+    'src/ides/environments/session-modules.sh',
   ],
   ssh: [
     'src/api/sign-in/client.ts',

@@ -1,13 +1,13 @@
 # shellcheck shell=sh
 # Sets up the chosen R, and the chosen Python unless it is an environment. environment-values.ts describes the given values.
 . "$ATELIER_RUNTIME/ides/environments/module-lines.sh"
+. "$ATELIER_RUNTIME/ides/environments/session-modules.sh"
 
 # Loads their modules, for an IDE or job that does not run in Python itself.
 load_chosen_modules() {
   # The site's own module scripts may use unset variables.
   set +u
-  if [ -n "$GIVEN_PYTHON_MODULE" ]; then load_module "$GIVEN_PYTHON_MODULE" || exit 1; fi
-  if [ -n "$GIVEN_R_MODULE" ]; then load_module "$GIVEN_R_MODULE" || exit 1; fi
+  load_session_modules "$GIVEN_PYTHON_MODULE" "$GIVEN_R_MODULE" || exit 1
   set -u
 }
 

@@ -14,6 +14,8 @@ remove_old_workspaces() {
 # Changes the environment of the server into that of a terminal.
 leave_server() {
   unset JUPYTER_TOKEN JUPYTER_RUNTIME_DIR
+  set +u
+  load_deferred_modules
   activate_conda terminal
 }
 
@@ -34,6 +36,8 @@ fi
 
 find_folder
 enter_session_environment kernel
+case "$project_r" in module:*) r_module=${project_r#module:} ;; *) r_module=$GIVEN_R_MODULE ;; esac
+if [ -n "$GIVEN_PYTHON_MODULE$r_module" ]; then export ATELIER_MODULES="$GIVEN_PYTHON_MODULE $r_module"; fi
 finish_commands
 offer_ssh leave_server
 if [ -n "$GIVEN_OWN_TERMINALS" ]; then write_kernels; fi
