@@ -62,7 +62,10 @@ atelier_make_folder() (
   for folder in "$parent"/atelier-credentials.*; do
     if [ -O "$folder" ] && [ -n "$(find "$folder/.alive" -mtime +1 2>/dev/null)" ]; then rm -rf -- "$folder"; fi
   done
-  mktemp -d "$parent/atelier-credentials.XXXXXX"
+  folder=$(mktemp -d "$parent/atelier-credentials.XXXXXX") || exit
+  # batch-job.sh removes the folder behind this link.
+  [ -z "${ATELIER_CREDENTIAL_LINK:-}" ] || ln -sfn -- "$folder" "$ATELIER_CREDENTIAL_LINK" 2>/dev/null
+  printf %s "$folder"
 )
 
 # Writes the secrets that are files, and sets their variables to the paths. The run does not start without them.
@@ -80,6 +83,7 @@ atelier_write_secrets() {
 }
 
 ATELIER_CREDENTIAL_DIR=$(atelier_make_folder)
+unset ATELIER_CREDENTIAL_LINK
 atelier_write_secrets
 if [ -n "$ATELIER_CREDENTIAL_DIR" ]; then
   export ATELIER_CREDENTIAL_DIR

@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process'
-import { writeFileSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, writeFileSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
+import { runSetup } from '../../../../src/credentials/run-setup.ts'
 import {
   batchScript,
   VARIABLES_FILE,
@@ -26,6 +27,17 @@ t.test(
     ])
   },
 )
+
+t.test("a secret's file is gone before the batch system kills what is left", async (t) => {
+  const facts = { user: 'ada', key: 'k', addresses: [], renewSeconds: 600, secretFiles: ['KEY'] }
+  const code = `export ATELIER_SECRET_FILE_KEY=eA==\n${runSetup([], facts)}\ncat "$KEY"; echo "$KEY" >&2`
+  const { pid, ended } = startScript(t, code)
+  const [content, path = ''] = await ended
+  process.kill(-pid, 'SIGKILL')
+  t.equal(content, 'x')
+  t.match(path, /^\/.*secret\.KEY\n$/)
+  t.notOk(existsSync(path.trim()))
+})
 
 t.test('a job finds the programs of modules that the batch system has loaded', async (t) => {
   const prelude = 'export LOADEDMODULES=lab PATH=/lab:/usr/bin'

@@ -19,6 +19,15 @@ if [ -n "$GIVEN_ROUND_VARIABLE" ]; then rm -f -- "$GIVEN_FOLDER"/submission{,-*}
 
 atelier_variables() { export ATELIER_DIRECTORY="$GIVEN_FOLDER" "${ATELIER_VARIABLES[@]}"; }
 
+# credentials/keep-fresh.sh puts the job's credentials here, or a link to their folder. Its own removal may come too late,
+# because a batch system kills the remaining processes of a job when this script ends.
+export ATELIER_CREDENTIAL_LINK=$GIVEN_FOLDER/credentials-$ATELIER_TASK
+atelier_remove_credentials() {
+  # The job's own variables may have changed the exported path.
+  local PATH=/usr/local/bin:/usr/bin:/bin link=$GIVEN_FOLDER/credentials-$ATELIER_TASK
+  [ ! -d "$link" ] || rm -rf -- "$(readlink -f -- "$link")" "$link"
+}
+
 # Sends SIGTERM to the job's process group when its user asks for a stop. The pattern makes the shell read the folder,
 # because the client of a file server remembers that a name was missing.
 atelier_poll_for_stop() {
@@ -36,10 +45,9 @@ atelier_end() {
   if [ -n "$ATELIER_COMPANION" ]; then kill "$ATELIER_COMPANION" 2>/dev/null; fi
   kill -KILL "${ATELIER_WATCHERS[@]}" 2>/dev/null
   exec 3>&-
+  atelier_remove_credentials
   atelier_finish_output
   atelier_store_cause
-  # A job with several nodes has its credentials there (credentials/keep-fresh.sh).
-  [ ! -d "$GIVEN_FOLDER/credentials-$ATELIER_TASK" ] || rm -rf -- "$GIVEN_FOLDER/credentials-$ATELIER_TASK"
   [ -n "$ATELIER_TASK" ] || atelier_store_ticks "$GIVEN_FOLDER"
   atelier_store_exit_code "$1"
   case " $GIVEN_RESERVED_CODES " in *" $1 "*) exit 1 ;; esac
