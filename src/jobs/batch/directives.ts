@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import {
+  NO_EXPEDITED_REQUEUE,
   NO_HETJOBS,
   optionsNamed,
   optionWithLetter,
@@ -129,6 +130,7 @@ function withValue(
   attached: string | undefined,
   rest: Word[],
 ): Directive {
+  if (option.name === 'requeue' && attached === 'expedite') return other(word, NO_EXPEDITED_REQUEUE)
   if (option.value === 'none' && attached !== undefined) return other(word, 'It takes no value.')
   const value = option.value === 'required' ? (attached ?? rest.shift()?.text) : attached
   if (option.value === 'required' && !value) return other(word, 'Its value is missing.')

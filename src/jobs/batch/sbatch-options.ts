@@ -17,7 +17,10 @@ export interface SbatchOption {
   readonly reason: string | undefined
 }
 
-/** The options of Slurm 22.05 to 24.11. `x/name` has a letter, `name=` needs a value, and `name?` may have one. */
+/**
+ * The options of Slurm 22.05 to 24.11. `x/name` has a letter, `name=` needs a value, and `name?` may have one. Newer options
+ * are restricted like all unknown ones. In this list they would make abbreviations such as `--cons` ambiguous for all sites.
+ */
 const GROUPS: readonly (readonly [Treatment, string, string?])[] = [
   ['choice', 'A/account= C/constraint= p/partition= q/qos= t/time='],
   [
@@ -56,6 +59,10 @@ const GROUPS: readonly (readonly [Treatment, string, string?])[] = [
 /** The reason for `#SBATCH hetjob`. */
 export const NO_HETJOBS =
   'Atelier does not run heterogeneous jobs. Submit this script with sbatch in a terminal.'
+
+/** The reason for `--requeue=expedite` of newer versions of Slurm. */
+export const NO_EXPEDITED_REQUEUE =
+  'Atelier does not run expedited requeues. Use --requeue, or submit this script with sbatch in a terminal.'
 
 const OPTIONS: readonly SbatchOption[] = GROUPS.flatMap(([treatment, names, reason]) =>
   names.split(/\s+/).map((entry) => {

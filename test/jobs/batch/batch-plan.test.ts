@@ -41,6 +41,25 @@ const effects = (changes: ReturnType<typeof plan>) =>
 const refusal = (options: string, more?: Circumstances) =>
   plan(options, more)?.batch.directives.find(({ effect }) => effect === 'refused')?.reason
 
+t.test(
+  'the options of Slurm since 25.05 are refused by name, unless they are allowed',
+  async (t) => {
+    const options = [
+      '--mem-update=10@5',
+      '--resources=flat:1',
+      '--container-type=oci',
+      '--spread-segments',
+      '--consolidate-segments',
+    ]
+    for (const option of options) {
+      const name = option.slice(2).split('=')[0] ?? ''
+      t.strictSame(effects(plan(option)), [`${option} refused`])
+      t.match(sbatchOf(option, { limits: { sbatch_options: [name] } }), option)
+    }
+    t.match(refusal('--requeue=expedite'), /expedited requeues. Use --requeue/)
+  },
+)
+
 t.test('every spelling of an option means the same', async (t) => {
   const spellings = ['--ntasks=4', '--ntasks 4', '-n4', '-n 4', '-n "4" # four', '-n\n#SBATCH 4']
   for (const options of spellings) t.equal(sbatchOf(options), '--ntasks=4', options)
