@@ -4,6 +4,7 @@ import {
   type Job,
   SERVER_FAILED_CODE,
   SHUTDOWN_CODE,
+  PREEMPTED_CODE,
   TIME_LIMIT_CODE,
 } from '../launcher/service/job.ts'
 import { stoppedBy } from './lost-sentences.ts'
@@ -154,6 +155,10 @@ function ended(session: Session, job: Job): Step {
     }
   }
   if (job.statusCode === TIME_LIMIT_CODE) return stepAtTimeLimit(job)
+  if (job.statusCode === PREEMPTED_CODE) {
+    const reason = job.statusMessage || 'It made room for work with a higher priority.'
+    return { do: 'set', state: 'Stopped', reason }
+  }
   if (job.status === 'Finished' && job.exitCode === 0) {
     return { do: 'set', state: 'Stopped', reason: 'The IDE was closed from inside.' }
   }

@@ -84,6 +84,13 @@ const cases: [string, Partial<Session>, Job | undefined, after: number, expected
     0,
     { do: 'set', state: 'Stopped', reason: 'The time is up.' },
   ],
+  [
+    'takes a preemption as an expected end',
+    { state: 'Active' },
+    job({ status: 'Killed', statusCode: 'Preempted', statusMessage: 'It made room.' }),
+    0,
+    { do: 'set', state: 'Stopped', reason: 'It made room.' },
+  ],
   ['waits for a pending job', {}, pending, 0, { do: 'nothing' }],
   ['checks whether the IDE of a running job is ready', {}, job(), 0, { do: 'probe' }],
   [

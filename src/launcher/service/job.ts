@@ -110,6 +110,9 @@ export interface JobSpec extends JobChoices {
 /** The `statusCode` of a job that its cluster ends or has ended at its time limit. */
 export const TIME_LIMIT_CODE = 'TimeLimit'
 
+/** The `statusCode` of a job that its cluster has ended for one with a higher priority. */
+export const PREEMPTED_CODE = 'Preempted'
+
 /** The `statusCode` of a job that got a request to stop, or of which the system has killed a process. */
 export const INTERRUPTED_CODE = 'Interrupted'
 

@@ -155,8 +155,11 @@ export interface ListedJob {
   readonly status: Status | undefined
   /** A sentence for the user: why the job waits, or how it ended. */
   readonly message?: string | undefined
-  /** `TimeLimit` if the job ends or has ended at its time limit. A session is then Stopped instead of Failed. */
-  readonly statusCode?: 'TimeLimit' | undefined
+  /**
+   * `TimeLimit` if the job ends or has ended at its time limit, and `Preempted` if it has made room for another job. A session
+   * is then Stopped instead of Failed.
+   */
+  readonly statusCode?: 'TimeLimit' | 'Preempted' | undefined
   /** The exit code, or 128 and the number of the signal. */
   readonly exitCode?: number | undefined
   /** The compute node that runs or ran the script. */

@@ -5,6 +5,7 @@ import {
   INTERRUPTED_CODE,
   JOB_STATUSES,
   type JobStatus,
+  PREEMPTED_CODE,
   TIME_LIMIT_CODE,
 } from '../../service/job.ts'
 import { signalSentence, memoryMessage } from '../kit/job-record.ts'
@@ -158,7 +159,7 @@ function podEnd({ pod, isGone }: SeenPod, { memoryMib, event }: Seen): JobState 
     return end('Killed', `The node ${spec.nodeName} removed the job: ${short(byNode)}`)
   }
   if (isGone || metadata.deletionTimestamp)
-    return { ...end('Killed', removalSentence(pod)), ...drainCode(pod) }
+    return { ...end('Killed', removalSentence(pod)), ...removalCode(pod) }
   if (terminated?.reason === 'OOMKilled') {
     return interrupted(memorySentence(memoryMib, terminated.exitCode), terminated.exitCode)
   }
@@ -211,8 +212,14 @@ function removalSentence(pod: ApiPod): string {
   return REMOVALS[disruptionOf(pod)] ?? 'The pod of the job was deleted in Kubernetes.'
 }
 
-function drainCode(pod: ApiPod): Pick<JobState, 'statusCode'> {
-  return disruptionOf(pod) === 'EvictionByEvictionAPI' ? { statusCode: DRAINED_CODE } : {}
+const REMOVAL_CODES: Readonly<Record<string, string>> = {
+  PreemptionByScheduler: PREEMPTED_CODE,
+  EvictionByEvictionAPI: DRAINED_CODE,
+}
+
+function removalCode(pod: ApiPod): Pick<JobState, 'statusCode'> {
+  const statusCode = REMOVAL_CODES[disruptionOf(pod)]
+  return statusCode === undefined ? {} : { statusCode }
 }
 
 function podState(pod: ApiPod, event: Seen['event']): JobState {
@@ -230,7 +237,7 @@ function podState(pod: ApiPod, event: Seen['event']): JobState {
       ? `${removalSentence(pod)} Its program is shutting down.`
       : (annotations[MARKS.warning] ?? '')
   const state = { status: 'Running' as const, statusMessage, exitCode: null, host }
-  return { ...state, since: running.startedAt, ...limitOf(pod), ...(isEnding && drainCode(pod)) }
+  return { ...state, since: running.startedAt, ...limitOf(pod), ...(isEnding && removalCode(pod)) }
 }
 
 function limitOf({ metadata, spec, status }: ApiPod): Pick<JobState, 'endsAt'> {

@@ -1,11 +1,11 @@
-import { type JobStatus, TIME_LIMIT_CODE } from '../../service/job.ts'
+import { type JobStatus, PREEMPTED_CODE, TIME_LIMIT_CODE } from '../../service/job.ts'
 import type { SeenJob } from './listing.ts'
 import { notStartedSentence, waitSentence } from './wait-reasons.ts'
 import { noFolderSentence } from '../kit/batch/verdict.ts'
 import { type Ending, signalSentence } from '../kit/job-record.ts'
 
 interface JobState extends Ending {
-  readonly statusCode?: typeof TIME_LIMIT_CODE
+  readonly statusCode?: typeof TIME_LIMIT_CODE | typeof PREEMPTED_CODE
 }
 
 /** Slurm ends a job with the signal 53 if it cannot create the job's output file. */
@@ -61,7 +61,10 @@ export function jobState(seen: SeenJob): JobState {
     case 'OUT_OF_MEMORY':
       return ended('Killed', 'Slurm stopped the job, because it reached its memory limit.')
     case 'PREEMPTED':
-      return ended('Killed', 'Slurm stopped the job to make room for one with a higher priority.')
+      return {
+        ...ended('Killed', 'Slurm stopped the job to make room for one with a higher priority.'),
+        statusCode: PREEMPTED_CODE,
+      }
     case 'NODE_FAIL':
       return ended('Failed', `The node ${host} failed while the job was running.`)
     case 'BOOT_FAIL':

@@ -135,6 +135,14 @@ t.test('each way in which a job ends has its exit code or a sentence', async (t)
   }
 })
 
+t.test('a preempted job has a code, so that its session is Stopped', async (t) => {
+  const recorded = parseAccounting('7|PREEMPTED|0:0|n1|1000|5\n')
+  t.strictSame(
+    recorded.map((job) => jobState(job).statusCode),
+    ['Preempted'],
+  )
+})
+
 t.test('a state of a newer Slurm is named, and ends a job only in the accounting', async (t) => {
   t.same(endOf('NEW|0|n/a|None|N/A'), ['Pending', null, 'Slurm reports the state NEW.'])
   t.same(endOf('NEW|0|n1|None|0'), ['Running', null, 'Slurm reports the state NEW.'])

@@ -1,4 +1,4 @@
-import { INTERRUPTED_CODE, TIME_LIMIT_CODE } from '../../../service/job.ts'
+import { INTERRUPTED_CODE, PREEMPTED_CODE, TIME_LIMIT_CODE } from '../../../service/job.ts'
 import { signalSentence } from '../job-record.ts'
 
 /** What can end a job from outside, as its script notes it (end-cause.sh). The words are stored, so never change one. */
@@ -33,7 +33,10 @@ export function stateAfter(cause: EndCause, exitCode: number, system: string) {
         statusCode: TIME_LIMIT_CODE,
       }
     case 'preemption':
-      return killed(`${system} stopped the job to make room for one with a higher priority.`)
+      return {
+        ...killed(`${system} stopped the job to make room for one with a higher priority.`),
+        statusCode: PREEMPTED_CODE,
+      }
     case 'node-failure':
       return { status: 'Failed', message: 'A node failed while the job was running.' } as const
     case 'signal':
