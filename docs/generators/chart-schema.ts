@@ -41,6 +41,7 @@ const values = z.strictObject({
   externalDatabase: z.strictObject({
     url: z.string().regex(/^$|^postgres(ql)?:\/\//),
     existingSecret: text,
+    existingSecretKey: z.string().regex(/^[A-Za-z0-9._-]+$/),
   }),
   postgres: z.strictObject({
     image: z.string().min(1),
@@ -107,6 +108,8 @@ const values = z.strictObject({
   disruptionBudget: z.strictObject({ enabled: z.boolean() }),
   serviceAccount: z.strictObject({ existingName: text, annotations: texts }),
   resources: z.strictObject({ node: ofKubernetes, launcher: ofKubernetes }),
+  commonLabels: texts,
+  extraObjects: z.array(z.union([ofKubernetes, text])),
   podAnnotations: texts,
   podLabels: texts,
   nodeSelector: texts,

@@ -50,11 +50,13 @@ secrets:
 clusterKey:
   existingSecret: ''
 
-# The Postgres database, version 14 or newer: its URL, or the name of a secret with the key database-url. Without either, the chart
-# runs a Postgres in a single pod, without backups. Use that only to try Atelier.
+# The Postgres database, version 14 or newer: its URL, or the name of a secret that contains it. Without either, the chart runs a
+# Postgres in a single pod, without backups. Use that only to try Atelier.
 externalDatabase:
   url: ''
   existingSecret: ''
+  # The key of the URL in that secret. CloudNativePG calls it uri.
+  existingSecretKey: database-url
 postgres:
   image: docker.io/library/postgres:17
   # The name of a secret with the key postgres-password, for Argo CD. Without one, the chart generates a password and keeps it.
@@ -74,7 +76,7 @@ sessionPods:
   # The namespace of these pods. It must exist. Empty means that of the release.
   namespace: ''
   # More settings of the Kubernetes plugin, with the tables and keys of docs/administrators/kubernetes.md. For example:
-  #   plugin: { pods: { '*': { max_cpus: 8, max_memory_mib: 32768 } }, gpu_types: { a100: { max: 4 } } }
+  #   plugin: { pods: { '*': { max_cpus: 8, disk_mib: 20480 } }, gpu_types: { a100: { max: 4 } } }
   plugin: {}
 
 # Pulls the images of sessions on every server ahead of time, so that the first session there starts without a download.
@@ -120,7 +122,7 @@ ingress:
   enabled: false
   host: ''
   className: ''
-  # nginx (ingress-nginx) adds the annotations for long requests and large uploads, traefik those for TLS. Empty adds none.
+  # traefik adds the annotations for TLS, and nginx those of the retired ingress-nginx. Empty adds none, as for F5's controller.
   controller: nginx
   # The name of a secret with the certificate. Without one, the Ingress serves plain HTTP.
   tlsSecret: ''
@@ -175,6 +177,12 @@ resources:
   launcher:
     requests: { cpu: 50m, memory: 192Mi }
     limits: { memory: 512Mi }
+
+# Labels for all objects and pods of the chart. The pods of sessions get labels from `patch` in sessionPods.plugin.pods.
+commonLabels: {}
+
+# More objects for the release, such as an ExternalSecret. Helm installs an object as it is, and renders a text as a template.
+extraObjects: []
 
 # The pods of the nodes. These have the form of the same fields of a pod.
 podAnnotations: {}

@@ -14,7 +14,17 @@ app.kubernetes.io/instance: {{ .root.Release.Name }}
 app.kubernetes.io/component: {{ .part }}
 {{- end }}
 
+{{- /* The labels of an object. Those of the chart win, because selectors use them. */}}
 {{- define "atelier.labels" -}}
+{{- merge (include "atelier.ownLabels" . | fromYaml) (.root.Values.commonLabels | default dict) | toYaml -}}
+{{- end }}
+
+{{- /* The labels of a pod, with those in "more". They lack the version, whose change would restart Postgres. */}}
+{{- define "atelier.podLabels" -}}
+{{- merge (include "atelier.selector" . | fromYaml) (.more | default dict) (.root.Values.commonLabels | default dict) | toYaml -}}
+{{- end }}
+
+{{- define "atelier.ownLabels" -}}
 {{ include "atelier.selector" . }}
 app.kubernetes.io/version: {{ .root.Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .root.Release.Service }}
@@ -57,6 +67,11 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version }}
 {{- /* "yes" if the chart runs the Postgres. */}}
 {{- define "atelier.ownPostgres" -}}
 {{- if not (or .Values.externalDatabase.url .Values.externalDatabase.existingSecret) -}}yes{{- end -}}
+{{- end }}
+
+{{- /* The name of the Secret with the password of the chart's Postgres. */}}
+{{- define "atelier.postgresSecret" -}}
+{{- .Values.postgres.existingSecret | default (printf "%s-keys" (include "atelier.name" .)) -}}
 {{- end }}
 
 {{- /* HTTP or HTTPS: what a node speaks on its own port. */}}

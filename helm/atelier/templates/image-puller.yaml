@@ -24,7 +24,7 @@ spec:
     rollingUpdate: { maxUnavailable: 100% }
   template:
     metadata:
-      labels: {{- $selector | nindent 8 }}
+      labels: {{- include "atelier.podLabels" (dict "root" . "part" "image-puller") | nindent 8 }}
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false

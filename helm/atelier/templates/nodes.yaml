@@ -18,9 +18,7 @@ spec:
     matchLabels: {{- $selector | nindent 6 }}
   template:
     metadata:
-      labels:
-        {{- $selector | nindent 8 }}
-        {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
+      labels: {{- include "atelier.podLabels" (dict "root" . "part" "node" "more" .Values.podLabels) | nindent 8 }}
       annotations:
         # Pods read their configuration when they start.
         checksum/config: {{ cat (include "atelier.config" .) (include "atelier.pluginConfig" .) | sha256sum }}
@@ -117,7 +115,7 @@ spec:
               {{- with .Values.externalDatabase.existingSecret }}
               - secret:
                   name: {{ . }}
-                  items: [{ key: database-url, path: database-url }]
+                  items: [{ key: {{ $.Values.externalDatabase.existingSecretKey | default "database-url" | quote }}, path: database-url }]
               {{- end }}
               {{- range .Values.secrets.existing }}
               - secret: { name: {{ . }} }
@@ -169,9 +167,9 @@ spec:
   valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
 - name: POD_IP
   valueFrom: { fieldRef: { fieldPath: status.podIP } }
-{{- if and (include "atelier.ownPostgres" .) .Values.postgres.existingSecret }}
+{{- if include "atelier.ownPostgres" . }}
 - name: PGPASSWORD
-  valueFrom: { secretKeyRef: { name: {{ .Values.postgres.existingSecret }}, key: postgres-password } }
+  valueFrom: { secretKeyRef: { name: {{ include "atelier.postgresSecret" . }}, key: postgres-password } }
 {{- end }}
 {{- with .Values.extraEnv }}
 {{ toYaml . }}

@@ -4,7 +4,6 @@
 {{- /* The official image has the account postgres. With another id, initdb needs the name of its account. */}}
 {{- $isImageUser := eq (include "atelier.userId" . | int) 1000 }}
 {{- $hasAccounts := and (not $isImageUser) (include "atelier.ownAccounts" .) }}
-{{- $secret := .Values.postgres.existingSecret | default (printf "%s-keys" (include "atelier.name" .)) }}
 # For trials: one pod, without replication and backups.
 apiVersion: v1
 kind: Service
@@ -28,7 +27,7 @@ spec:
     matchLabels: {{- $selector | nindent 6 }}
   template:
     metadata:
-      labels: {{- $selector | nindent 8 }}
+      labels: {{- include "atelier.podLabels" (dict "root" . "part" "postgres") | nindent 8 }}
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -45,7 +44,7 @@ spec:
           env:
             - { name: POSTGRES_USER, value: atelier }
             - name: POSTGRES_PASSWORD
-              valueFrom: { secretKeyRef: { name: {{ $secret }}, key: postgres-password } }
+              valueFrom: { secretKeyRef: { name: {{ include "atelier.postgresSecret" . }}, key: postgres-password } }
             # A folder below the mount, because initdb refuses one with lost+found in it.
             - { name: PGDATA, value: /var/lib/postgresql/data/pgdata }
           ports:

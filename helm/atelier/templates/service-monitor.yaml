@@ -3,9 +3,8 @@ apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
   name: {{ include "atelier.name" . }}
-  labels:
-    {{- include "atelier.labels" (dict "root" . "part" "node") | nindent 4 }}
-    {{- with .Values.serviceMonitor.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+  {{- $labels := include "atelier.labels" (dict "root" . "part" "node") | fromYaml }}
+  labels: {{- mergeOverwrite $labels .Values.serviceMonitor.labels | toYaml | nindent 4 }}
 spec:
   selector:
     matchLabels: {{- include "atelier.selector" (dict "root" . "part" "nodes") | nindent 6 }}

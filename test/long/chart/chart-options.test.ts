@@ -1,6 +1,8 @@
+import { once } from 'node:events'
 import { readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
+import { WebSocket } from 'ws'
 import { submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { until, WAIT_LIMIT_MS } from '../../fixtures/until.ts'
 import { MACHINE, Release } from './chart-release.ts'
@@ -10,6 +12,15 @@ import { freePort, startTraefik } from './traefik.ts'
 const IMAGE = 'localhost/atelier-test/atelier'
 /** An id like those that OpenShift gives to a namespace. */
 const USER_ID = 1_000_650_000
+/** An app that answers a request with the size of its body, and greets each WebSocket. */
+const APP = `require("http")
+  .createServer(async (request, response) => response.end(String(Buffer.concat(await request.toArray()).length)))
+  .on("upgrade", ({ headers }, socket) => {
+    const key = headers["sec-websocket-key"] + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
+    const head = ["HTTP/1.1 101 OK", "Upgrade: websocket", "Connection: Upgrade", "Sec-WebSocket-Accept: " + crypto.hash("sha1", key, "base64")]
+    socket.on("error", () => {}).write([...head, "", "\\x81\\x05hello"].join("\\r\\n"), "latin1")
+  })
+  .listen(process.env.ATELIER_PORT, "127.0.0.1")`
 
 t.test('the chart with a Gateway, a volume for each user and a given user id', async (t) => {
   const release = await Release.create(t)
@@ -35,7 +46,10 @@ t.test('the chart with a Gateway, a volume for each user and a given user id', a
     httpRoute: { enabled: true, parentRefs: [{ name: 'public' }] },
     imagePuller: { enabled: true },
     sessionPods: { images: [`${IMAGE}:1`] },
-    config: { jobs: { commands: { note: { exe: '/bin/sh', args: ['-c', 'id -un >>note'] } } } },
+    config: {
+      jobs: { commands: { note: { exe: '/bin/sh', args: ['-c', 'id -un >>note'] } } },
+      apps: { sizes: { command: `exec /usr/lib/atelier/node/bin/node -e '${APP}'` } },
+    },
     homes: { ...storage, perUser: true },
     jobOutput: storage,
     postgres: { ...storage, existingSecret: 'database' },
@@ -55,6 +69,18 @@ t.test('the chart with a Gateway, a volume for each user and a given user id', a
     t.equal(readFileSync(join(home, 'note'), 'utf8'), 'atelier\natelier\n')
     t.equal(statSync(join(home, 'note')).uid, USER_ID)
     t.equal(await release.value('pvc/home-atelier', '{.spec.resources.requests.storage}'), '500Mi')
+  })
+
+  await t.test('the Gateway forwards WebSockets and large uploads', async (t) => {
+    const { id, url } = await user.start('sizes')
+    const headers = { cookie: user.cookie, origin: user.address }
+    const socket = new WebSocket(user.address.replace('http', 'ws') + url, { headers })
+    t.equal(String(await once(socket, 'message').then(([data]) => data)), 'hello')
+    socket.terminate()
+    const body = Buffer.alloc(50_000_000)
+    const response = await fetch(user.address + url, { method: 'POST', headers, body })
+    t.equal(await response.text(), String(body.length))
+    await user.request('DELETE', `/api/v1/sessions/${id}`)
   })
 
   await t.test('the node and its metrics also listen on IPv6', async (t) => {

@@ -57,6 +57,14 @@ export class Release {
     return this.helm('upgrade', '--install', 'atelier', chart, '--values', this.#write(values))
   }
 
+  /** Renders the chart without the cluster and applies the result, as Argo CD does. Throws if an object is refused. */
+  async applyRendered(values: object): Promise<void> {
+    const file = this.#write(values)
+    const args = ['--namespace', this.namespace, 'atelier', join(PROJECT, 'helm/atelier')]
+    writeFileSync(file, await this.#run('helm', ['template', ...args, '--values', file]))
+    await this.kubectl('apply', '--filename', file)
+  }
+
   /** Returns a folder with the chart of a released commit. */
   async chartOf(commit: string): Promise<string> {
     await execa('git', ['archive', commit, 'helm'], { cwd: PROJECT }).pipe('tar', [

@@ -5,34 +5,31 @@ import t from 'tap'
 import { parse } from 'yaml'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { builtVersion } from '../../fixtures/hosts/built-package.ts'
-import { until } from '../../fixtures/until.ts'
+import { LOGIN, startRegistry } from '../images/image-site.ts'
 import { Release } from './chart-release.ts'
-import { freePort } from './traefik.ts'
 import { TEST_CACHE } from '../../fixtures/cache.ts'
 
 t.test(
-  'one command pushes the images, and the chart runs with the values that it prints',
+  'one command pushes the images to a private registry, and the chart runs with the values that it prints',
   async (t) => {
     const folder = await dataDirectory(t)
-    const registry = `127.0.0.1:${await freePort()}`
-    const config = join(folder, 'registry.yaml')
+    const registry = `127.0.0.1:${(await startRegistry(t, { hasPassword: true })).port}`
+    const login = `${LOGIN.user}:${LOGIN.password}`
+    const env = { REGISTRY_AUTH_FILE: join(folder, 'auth.json') }
+    const push = () => execa(join(import.meta.dirname, 'chart-images.sh'), [registry], { env })
+    await t.rejects(push(), new RegExp(`needs a sign-in, run: buildah login ${registry}`))
     await writeFile(
-      config,
-      JSON.stringify({
-        version: 0.1,
-        storage: { filesystem: { rootdirectory: folder } },
-        http: { addr: registry },
-      }),
+      env.REGISTRY_AUTH_FILE,
+      JSON.stringify({ auths: { [registry]: { auth: btoa(login) } } }),
     )
-    const server = execa('docker-registry', ['serve', config], { stdio: 'ignore', reject: false })
-    t.teardown(() => void server.kill())
-    await until(() => fetch(`http://${registry}/v2/`).catch(() => undefined))
 
-    const { stdout } = await execa(join(import.meta.dirname, 'chart-images.sh'), [registry])
+    const { stdout } = await push()
     const values = parse(stdout) as object
     t.strictSame(values, { image: { repository: `${registry}/atelier`, tag: builtVersion() } })
     for (const name of ['atelier', 'atelier-sessions']) {
-      const tags = await fetch(`http://${registry}/v2/${name}/tags/list`)
+      const tags = await fetch(`http://${registry}/v2/${name}/tags/list`, {
+        headers: { authorization: `Basic ${btoa(login)}` },
+      })
       t.strictSame(await tags.json(), { name, tags: [builtVersion()] })
     }
 
@@ -44,7 +41,7 @@ t.test(
       'k8s.io',
     ]
     const image = `${registry}/atelier:${builtVersion()}`
-    await execa('ctr', [...containerd, 'images', 'pull', '--plain-http', image], {
+    await execa('ctr', [...containerd, 'images', 'pull', '--plain-http', '--user', login, image], {
       stdout: 'ignore',
     })
     t.teardown(async () => void (await execa('ctr', [...containerd, 'images', 'remove', image])))

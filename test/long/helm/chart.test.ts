@@ -16,10 +16,17 @@ const CHECKS = ['1.30', '1.31', '1.32', '1.33', '1.34', '1.35'].map(
 const [site, ...examples] = blocksOf(
   readFileSync(join(ROOT, 'docs/administrators/kubernetes-install.md'), 'utf8'),
 ).filter(({ language }) => language === 'yaml')
+/** The values in the manual for proxies. Its other examples are objects of the Gateways. */
+const proxies = blocksOf(
+  readFileSync(join(ROOT, 'docs/administrators/kubernetes-ingress.md'), 'utf8'),
+)
+  .filter(({ language, text }) => language === 'yaml' && !text.startsWith('apiVersion'))
+  .map(({ text }, index) => [`proxy ${index + 1} in the manual`, parse(text)])
 
 /** The values of different installations. */
 const INSTALLATIONS: Readonly<Record<string, object>> = {
   'a trial': {},
+  ...Object.fromEntries(proxies),
   'the site in the manual': z.looseObject({}).parse(parse(site?.text ?? '')),
   'the other examples in the manual': Object.assign(
     {},
@@ -31,6 +38,9 @@ const INSTALLATIONS: Readonly<Record<string, object>> = {
     userId: null,
     httpRoute: null,
     imagePuller: null,
+    commonLabels: null,
+    extraObjects: null,
+    externalDatabase: { existingSecretKey: null },
     postgres: { existingSecret: null },
     networkPolicy: { sessionEgress: null },
   },

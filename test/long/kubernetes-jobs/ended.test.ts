@@ -6,12 +6,11 @@ import { startEndingSite } from '../../fixtures/jobs/ending-site.ts'
 import { checkEndings, commonWays, EATS_MEMORY, type Ways } from '../../fixtures/jobs/endings.ts'
 import { kubernetesNamespace } from '../../fixtures/kubernetes/cluster.ts'
 
-const RESOURCES = { limits: { 'ephemeral-storage': '50Mi' } }
-
 // Other tests share the only node, so launcher/plugins/kubernetes/parts.test.ts has its shutdown and its power cut.
 t.test('a job on Kubernetes that was ended is no success', async (t) => {
-  const patch = { spec: { containers: [{ name: 'job', resources: RESOURCES }] } }
-  const { name, configFile, directory, kubectl } = await kubernetesNamespace(t, { patch })
+  const { name, configFile, directory, kubectl } = await kubernetesNamespace(t, {
+    pods: { disk_mib: 50 },
+  })
   const site = await startEndingSite(t, { type: 'kubernetes', config_file: configFile })
   const podOf = async (job: JobJson) => {
     const list = await kubectl('get', 'pods', '--output=json')

@@ -160,10 +160,12 @@ function resourcesOf(choices: Choices, settings: PodSettings, gpuResource: strin
   const { cpus, memoryMib, gpus } = choices
   const { cpu_request_ratio: cpuRatio = 1, memory_request_ratio: memoryRatio = 1 } = settings
   const gpu = gpuResource !== undefined && { [gpuResource]: String(gpus) }
+  const disk = settings.disk_mib !== undefined && { 'ephemeral-storage': `${settings.disk_mib}Mi` }
   const amounts = (cpu: number, memory: number) => ({
     ...(cpus !== null && { cpu: `${Math.ceil(cpus * cpu * 1000)}m` }),
     ...(memoryMib !== null && { memory: `${Math.ceil(memoryMib * memory)}Mi` }),
     ...gpu,
+    ...disk,
   })
   return { limits: amounts(1, 1), requests: amounts(cpuRatio, memoryRatio) }
 }

@@ -118,6 +118,8 @@ const podSettings = z.strictObject({
     )
     .optional(),
   home_volume: homeVolume.optional(),
+  /** How much of the worker's disk a pod may fill, for example in /tmp. */
+  disk_mib: z.int().positive().optional(),
   /** The size of /dev/shm. */
   shared_memory_mib: z.int().positive().optional(),
   /** Merged into the template of the pod. */
