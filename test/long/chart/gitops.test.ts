@@ -1,8 +1,9 @@
 import t from 'tap'
-import { LAST_RELEASE } from '../../fixtures/releases/releases.ts'
 import { until } from '../../fixtures/until.ts'
 import { Release } from './chart-release.ts'
 
+/** Release 0.4.0, whose chart has a mutable Secret. */
+const EARLIER_CHART = 'ec384507'
 const UNSTORED = { size: '' }
 const VALUES = {
   replicas: 1,
@@ -39,7 +40,7 @@ t.test(
   'a release of the earlier chart keeps its keys through an upgrade and a rollback',
   async (t) => {
     const release = await Release.create(t)
-    await release.install(VALUES, await release.chartOf(LAST_RELEASE.commit))
+    await release.install(VALUES, await release.chartOf(EARLIER_CHART))
     const urlOf = () => release.value('secret/atelier', '{.data.database-url}')
     const before = [await keysOf(release), await urlOf()]
 
