@@ -92,9 +92,9 @@ export class JobFolders {
     return (await this.#run(job, 'exec cat -- "$1/submission"', []))?.stdout
   }
 
-  /** Removes the submission of a job, so that no Launcher submits it again. */
-  async discardSubmission(job: BatchRecord): Promise<void> {
-    await this.#run(job, 'exec rm -f -- "$1"/submission*', [])
+  /** Removes the submission of an ended job, so that no Launcher submits it again, and the credentials that a killed script has left. */
+  async discardSecrets(job: BatchRecord): Promise<void> {
+    await this.#run(job, 'exec rm -rf -- "$1"/submission* "$1"/credentials-*', [])
   }
 
   /** Notes that a user has asked to end a job. */

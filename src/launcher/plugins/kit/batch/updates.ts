@@ -96,7 +96,7 @@ export class JobUpdates {
     if (!hasEnded) return
     this.#doubted.delete(id)
     this.#suspected.delete(id)
-    if (state.status !== 'Finished' || job.runs) await folders.discardSubmission(job)
+    if (state.status !== 'Finished' || job.runs) await folders.discardSecrets(job)
   }
 
   #active(): BatchRecord[] {
