@@ -1,7 +1,7 @@
 // Builds the runtime: the folder of the programs with which sessions start. ARCHITECTURE.md says how a session gets it.
 import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { transformSync } from 'esbuild'
 
 /** The first programs and the Python packages. Each file that a program names with $ATELIER_RUNTIME follows. */
@@ -11,6 +11,7 @@ const STARTS = [
   'ides/environments/terminal/bashrc.sh',
   'ides/environments/terminal/enter.sh',
   'ides/environments/trust-command.sh',
+  'ides/jupyter/atelier_history',
   'ides/jupyter/atelier_jupyter',
   'ides/jupyter/atelier_output',
   'ides/jupyter/jupyter.sh',
@@ -23,7 +24,10 @@ const STARTS = [
   'ides/vscode/vscode.sh',
 ]
 
-/** The scripts that consist of several files with one scope, in JavaScript or TypeScript. Paths are relative to the script. */
+/**
+ * The scripts that consist of several files with one scope. Paths are relative to the script. The exports of `memory.ts`
+ * are in the variable `memoryScript`, and it may import only types.
+ */
 const JOINED = {
   'ides/jupyter/extension.js': [
     '../page-api.js',
@@ -31,6 +35,8 @@ const JOINED = {
     'user-extensions.js',
     'shared-folders.js',
     'file-changed.js',
+    'page/memory.ts',
+    'page/versions.ts',
     'jupyter-extension.js',
   ],
   'ides/jupyter/kept-output/extension.js': [
@@ -61,7 +67,9 @@ export function buildRuntime(project) {
 function runtimeFiles(sources) {
   const read = (path) => {
     const text = readFileSync(join(sources, path), 'utf8')
-    return path.endsWith('.ts') ? transformSync(text, { loader: 'ts' }).code : text
+    if (!path.endsWith('.ts')) return text
+    const globalName = `${basename(path, '.ts')}Script`
+    return transformSync(text, { loader: 'ts', format: 'iife', globalName }).code
   }
   // Without this file, Node would take the type of the scripts from a folder above, such as /tmp.
   const files = { 'package.json': '{ "type": "commonjs" }\n' }

@@ -3,6 +3,7 @@ import type { Command } from 'commander'
 import type { StartJson } from '../api/sessions/session-json.ts'
 import { IDE_NAMES, isBuiltIn } from '../config/ide-names.ts'
 import type { FieldValues } from '../ides/apps/field-values.ts'
+import { describeCause } from '../sessions/idle/busy-cause.ts'
 import { openingPath } from '../sessions/web-apps/app-address.ts'
 import { formatTime } from '../system/formats/format-time.ts'
 import { ownCommand } from '../system/own-command.ts'
@@ -12,7 +13,7 @@ import { isLoopback } from '../system/proxy-variables.ts'
 import type { CliContext } from './context.ts'
 import type { JsonOption } from './describe.ts'
 import { CommandFailure } from './failure.ts'
-import { absolutePath, clusterText, maintenanceText } from './jobs/job-texts.ts'
+import { absolutePath, clusterText, factLines, maintenanceText, mib } from './jobs/job-texts.ts'
 import { formatLeft } from './options/times.ts'
 import { OwnSessions, type OwnSession } from './client/own-sessions.ts'
 import { print, textTable } from './print.ts'
@@ -20,7 +21,7 @@ import { toResourceFields, type ResourceFlags } from './options/resource-flags.t
 
 export type Options = LocalOptions & JsonOption
 
-export interface WaitOptions {
+interface WaitOptions {
   readonly wait?: boolean
 }
 
@@ -30,6 +31,10 @@ export interface StartOptions
     ResourceFlags,
     WaitOptions {
   readonly field?: FieldValues
+}
+
+export interface RestartOptions extends WaitOptions {
+  readonly profile?: string
 }
 
 export interface KeepOptions {
@@ -62,6 +67,41 @@ export async function listSessions(context: CliContext, options: Options): Promi
       ? `You have no sessions. Start one with: ${ownCommand('session start jupyterlab')}`
       : textTable([...headings, ...(hasIds ? ['CLUSTER'] : []), 'REASON'], rows)
   print(context, options, { text, json: { items } })
+}
+
+export async function showSession(
+  context: CliContext,
+  wanted: string,
+  options: Options,
+): Promise<void> {
+  const session = await (await ownSessions(context, options)).find(wanted)
+  const { keptActive, memoryBytes, limits, startedAt, lastUsedAt, keepUntil } = session
+  const limit = limits?.memoryBytes == null ? '' : ` of ${mib(limits.memoryBytes)}`
+  const text = factLines([
+    ['Id', session.id],
+    ['Name', session.name],
+    ['IDE', session.ide],
+    ['State', `${session.state} since ${formatTime(session.stateAt)}`],
+    ['Reason', session.waitsFor ?? session.reason],
+    [
+      'Active',
+      keptActive &&
+        `kept active by ${describeCause(keptActive)} since ${formatTime(keptActive.since)}`,
+    ],
+    ['Last used', lastUsedAt && formatTime(lastUsedAt)],
+    ['Stops in', stopsIn(session)],
+    ['Kept until', keepUntil && formatTime(keepUntil)],
+    ['Note', maintenanceText(session)],
+    ['Folder', session.folder],
+    ['Cluster', clusterText(session)],
+    ['Profile', session.profile],
+    ['Image', session.options?.image],
+    ['Memory', memoryBytes == null ? null : `${mib(memoryBytes)}${limit} MiB`],
+    ['Node', session.node],
+    ['Host', session.host],
+    ['Started', startedAt && formatTime(startedAt)],
+  ])
+  print(context, options, { text, json: session })
 }
 
 /** Returns the time until the session is stopped or reaches its time limit or a maintenance, whichever is first. */
@@ -100,10 +140,13 @@ export function toStartRequest(ide: string, options: StartOptions): StartJson {
 export async function restartSession(
   context: CliContext,
   wanted: string,
-  options: Options & WaitOptions,
+  options: Options & RestartOptions,
 ): Promise<void> {
   const sessions = await ownSessions(context, options)
-  const started = await sessions.restart(await sessions.find(wanted))
+  const session = await sessions.find(wanted)
+  const started = await (options.profile === undefined
+    ? sessions.restart(session)
+    : sessions.restartWith(session, options.profile, context.stopSignal()))
   await printStarted(context, options, { sessions, started })
 }
 

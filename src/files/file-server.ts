@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { pipeline } from 'node:stream/promises'
 import { Readable } from 'node:stream'
 import { asAtelierError } from '../errors.ts'
-import type { Bytes } from './path-text.ts'
+import { type Bytes, readPath } from './path-text.ts'
 import { FileBin } from './bin.ts'
 import { createFolder, renameFile } from './changes.ts'
 import { type ContentQuery, openContent } from './file-content.ts'
@@ -20,6 +20,8 @@ import type {
 import { Relocations } from './relocation.ts'
 import { runScript } from './scripts.ts'
 import { Uploads } from './uploads.ts'
+import { VersionStore } from './versions/store.ts'
+import { Versions } from './versions/versions.ts'
 
 /** Operations whose paths and other arguments are in the query, which is long for many paths. */
 const HEADER_BYTES = 1024 * 1024
@@ -53,17 +55,33 @@ export function fileServer(deps: FileServerDeps): Server {
   const bin = new FileBin({ home, dataHome, uid })
   const uploads = new Uploads({ bin })
   const relocations = new Relocations({ bin, home })
+  const store = new VersionStore({ home })
+  const versions = new Versions({ store, home })
   let holders = 0
   const operations: Readonly<Record<string, HttpResponse>> = {
     list: json((ask: FolderQuery) => listing.list(ask)),
     'create-folder': json(createFolder),
-    rename: json(renameFile),
-    move: json((ask: Relocation) => relocations.move(ask)),
+    rename: json(async (ask: { readonly path: string; readonly name: string }) => {
+      const renamed = await renameFile(ask)
+      await store.follow(readPath(ask.path), readPath(renamed.path))
+      return renamed
+    }),
+    move: json(async (ask: Relocation) => {
+      const results = await relocations.move(ask)
+      for (const { path, newPath } of results)
+        if (newPath !== null) await store.follow(readPath(path), readPath(newPath))
+      return results
+    }),
     copy: json((ask: Relocation) => relocations.copy(ask)),
     remove: json((ask: Removal) => bin.remove(ask)),
     bin: json((ask: { readonly near?: string }) => bin.list(ask)),
     restore: json((ask: Paths) => bin.restore(ask)),
     erase: json((ask: Paths) => bin.erase(ask)),
+    'versioned-files': json(() => versions.files()),
+    versions: json((ask: { readonly path: string }) => versions.of(ask)),
+    'copy-version': json((ask: Parameters<Versions['copy']>[0]) => versions.copy(ask)),
+    'clear-history': json((ask: { readonly path?: string }) => versions.clear(ask)),
+    'configure-history': json((ask: { readonly isOff: boolean }) => versions.configure(ask)),
     'upload-state': json((ask: UploadLocation) => uploads.state(ask)),
     'cancel-upload': json((ask: UploadLocation) => uploads.cancel(ask)),
     upload: async (request, response, ask: UploadPart) =>

@@ -185,4 +185,6 @@ export interface IdeDeps {
   >
   /** Whether Jupyter keeps the output that arrives while no page is open. */
   readonly keepsOutput?: boolean | undefined
+  /** The most space that Jupyter's earlier versions of files take in a home. Without it, Jupyter keeps none. */
+  readonly historyMib?: number | undefined
 }

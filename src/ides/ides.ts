@@ -78,6 +78,8 @@ export class Ides {
     hasOtherHosts?: boolean
     /** See `IdeDeps.keepsOutput`. */
     keepsOutput?: boolean
+    /** See `IdeDeps.historyMib`. */
+    historyMib?: number
     /** The gallery of VS Code's extensions. */
     gallery?: string | undefined
     rPaths?: IdeContext['rPaths']
@@ -115,12 +117,17 @@ export class Ides {
     }
     this.#app = new App({ installation })
     this.#appInPod = new App({ installation, hasOwnNetwork: true })
-    const { keepsOutput, gallery } = options
+    const { keepsOutput, historyMib, gallery } = options
     const idesWith = (
       find: (name: ProgramIde) => Promise<Program>,
       findRStudio: () => Promise<RServer | RSession>,
     ) => {
-      const parts = (name: ProgramIde) => ({ find: () => find(name), installation, keepsOutput })
+      const parts = (name: ProgramIde) => ({
+        find: () => find(name),
+        installation,
+        keepsOutput,
+        historyMib,
+      })
       return {
         jupyterlab: new Jupyter({ name: 'jupyterlab', ...parts('jupyterlab') }),
         'jupyter-notebook': new Jupyter({ name: 'jupyter-notebook', ...parts('jupyter-notebook') }),
@@ -266,6 +273,7 @@ export function configuredIdes(config: Config, log: Log): Ides {
     rserver,
     in_images: inImages,
     keep_notebook_output: keepsOutput,
+    history_mib: historyMib,
     vscode_gallery: gallery,
   } = config.ides
   return new Ides({
@@ -277,6 +285,7 @@ export function configuredIdes(config: Config, log: Log): Ides {
     ),
     hasOtherHosts: hasOtherHosts(config),
     keepsOutput,
+    historyMib,
     gallery,
     rPaths: config.r,
     repositories: { r: config.r.repository, python: config.python.index },

@@ -3,6 +3,8 @@
 
 /** How often a page asks for its session and for notices, in ms. */
 const LOOK_MS = 30_000
+/** How often a visible page asks for the memory of its session, in ms. The Launcher measures it as often. */
+const MEMORY_LOOK_MS = 5000
 const START_LOOK_MS = 1000
 const RESUME_LOOK_MS = 3000
 const SOON_MS = 30 * 60_000
@@ -12,15 +14,17 @@ const WARNING_MINUTES = [2, 5, 30]
 const MEMORY_PERCENTS = [90, 80]
 const KEEP_MS = 8 * 3_600_000
 const KEEP = 'Keep for 8 hours'
+const MORE_MEMORY = 'More memory…'
 /** The key under which browsers store the notices that the user has dismissed, in an IDE or on a page of Atelier. */
 const DISMISSED = 'atelier-notices-put-away'
 
-async function ask(method, path, body) {
+async function ask(method, path, body, headers = {}) {
   const response = await fetch(`${location.origin}/api/v1${path}`, {
     method,
+    headers,
     ...(body !== undefined && {
       body: JSON.stringify(body),
-      headers: { 'content-type': 'application/json' },
+      headers: { ...headers, 'content-type': 'application/json' },
     }),
   })
   const answer = await response.json()
@@ -78,6 +82,56 @@ function memoryWarning({ memoryBytes, limits }) {
   if (!percent) return undefined
   const message = `This session uses over ${percent} % of its ${memoryText(most)} of memory. At the limit, its largest program is killed. Save your work.`
   return { message }
+}
+
+/** Returns a text such as "Memory: 312 MiB of 1 GiB"; empty if the use is unknown. */
+function memoryUse({ memoryBytes, limits }) {
+  if (memoryBytes == null) return ''
+  const limit = limits?.memoryBytes ? ` of ${memoryText(limits.memoryBytes)}` : ''
+  return `Memory: ${memoryText(memoryBytes)}${limit}`
+}
+
+/** Says that the system has killed a program for lack of memory, but only once for each kill in this browser. */
+function untoldKill(session, storage = localStorage) {
+  const { outOfMemory, startedAt, limits } = session
+  const [key, mark] = [`atelier-memory-${SESSION}`, `${startedAt} ${outOfMemory?.count}`]
+  if (!outOfMemory || !isRunning(session) || storage.getItem(key) === mark) return undefined
+  storage.setItem(key, mark)
+  if (outOfMemory.cause === 'server')
+    return 'The server ran out of memory, and the system killed a program of this session. The session was below its own limit.'
+  const limit = limits?.memoryBytes ? `limit of ${memoryText(limits.memoryBytes)}` : 'limit'
+  return `This session ran out of memory. It reached its ${limit}, and the system killed a program.`
+}
+
+/** Returns the user's next larger profile if the session has reached its limit. The profile must keep its cluster, image and GPUs. */
+async function largerProfile({ outOfMemory, limits, cluster, options }) {
+  if (outOfMemory?.cause !== 'limit' || !limits?.memoryBytes) return undefined
+  const { items } = await ask('GET', '/profiles').catch(() => ({ items: [] }))
+  const fits = (profile) =>
+    profile.memoryBytes > limits.memoryBytes &&
+    [null, cluster ?? 'Local'].includes(profile.cluster) &&
+    [undefined, options?.image].includes(profile.options?.image) &&
+    (profile.options?.gpus ?? 0) === (options?.gpus ?? 0)
+  const [larger] = items.filter(fits).toSorted((a, b) => a.memoryBytes - b.memoryBytes)
+  if (larger === undefined) return undefined
+  const size = memoryText(larger.memoryBytes)
+  return {
+    name: larger.name,
+    label: `Start again with ${size}`,
+    question: `The profile ${larger.title} has ${size} of memory. To get it, the session must start again. That ends running code, and keeps your files and unsaved edits.`,
+  }
+}
+
+/** Starts the session with another profile. Stops it first if it runs. */
+async function restartWith(profile) {
+  const path = `/sessions/${SESSION}`
+  const isOver = ({ state }) => state === 'Stopped' || state === 'Failed'
+  const session = await ask('GET', path)
+  // The same request would remove a session that has ended meanwhile.
+  if (!isOver(session)) await ask('DELETE', path, undefined, { 'if-match': `"${session.version}"` })
+  while (!isOver(await ask('GET', path)))
+    await new Promise((resolve) => setTimeout(resolve, START_LOOK_MS))
+  await ask('POST', `${path}/restart`, { profile })
 }
 
 function memoryText(bytes) {

@@ -20,6 +20,7 @@ export type JobChanges = Partial<
     | 'endedAt'
     | 'cpuSeconds'
     | 'peakMemoryBytes'
+    | 'isPeakExact'
     | 'outputBytes'
     | 'outputRemovedAt'
   >

@@ -136,6 +136,8 @@ export interface WorkbenchJob extends JobRequest {
   readonly cpuSeconds: number | null
   /** Peak memory use in bytes. */
   readonly peakMemoryBytes: number | null
+  /** Set if the kernel has recorded that peak. Otherwise it is that of the samples. */
+  readonly isPeakExact?: true
   /** Size of the stored output in bytes; null while the job runs. */
   readonly outputBytes: number | null
   /** When the output was deleted because its retention time was over. */

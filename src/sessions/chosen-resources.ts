@@ -78,6 +78,20 @@ export function chooseResources(
   }
 }
 
+/** Returns the request for another profile. It keeps the user's own options, unless the new profile decides them. */
+export function withProfile(
+  request: ResourceRequest,
+  name: string,
+  offered: readonly Profile[],
+): ResourceRequest {
+  const ofProfiles = offered
+    .filter((profile) => profile.name === name || profile.name === request.profile)
+    .flatMap(({ options }) => Object.keys(options ?? {}))
+  const decided = new Set<string>([...FREE, ...ofProfiles])
+  const kept = Object.entries(request.options ?? {}).filter(([field]) => !decided.has(field))
+  return { ...request, profile: name, options: withoutNulls(Object.fromEntries(kept)) }
+}
+
 /** True if the user may choose processors, memory and GPUs in this cluster instead of a profile. */
 export function mayChooseFreely(
   cluster: string | null,

@@ -162,7 +162,9 @@ function ended(session: Session, job: Job): Step {
   if (job.status === 'Finished' && job.exitCode === 0) {
     return { do: 'set', state: 'Stopped', reason: 'The IDE was closed from inside.' }
   }
-  return { do: 'set', state: 'Failed', reason: `It ended unexpectedly: ${how}`, withLog: job }
+  const reason = `It ended unexpectedly: ${how}`
+  const code = /memory limit/.test(job.statusMessage) && ({ reasonCode: 'memory-limit' } as const)
+  return { do: 'set', state: 'Failed', reason, ...code, withLog: job }
 }
 
 /** Returns the last step of a session that its cluster has ended at its time limit. */
@@ -177,7 +179,7 @@ function describeEnd({ status, exitCode, statusMessage }: Job): string {
   if (exitCode === null) return `${status.toLowerCase()}.`
   // Some back ends report why the system killed the job.
   if (exitCode === 137 && /memory limit|out.of.memory/i.test(statusMessage)) return statusMessage
-  if (exitCode === 137) return `it was killed${said}. The server may have run out of memory.`
+  if (exitCode === 137) return `it was killed${said}.`
   if (exitCode === 126 || exitCode === 127) return `its program could not run${said}.`
   return `exit code ${exitCode}${said}.`
 }

@@ -1,5 +1,6 @@
 import { EventEmitter } from 'node:events'
 import { z } from 'zod'
+import { memoryKills } from '../launcher/service/job-schemas.ts'
 import { Durations } from '../system/durations.ts'
 import { Tally } from '../system/tally.ts'
 import { isOpen } from './external/next-external-step.ts'
@@ -25,6 +26,7 @@ export const sessionReport = z.object({
   /** When it will be stopped if it stays unused and not busy; null if never or unknown. */
   stopsAt: z.number().nullable(),
   stopsFor: z.enum(['idle', 'age']).nullable(),
+  memoryKills: memoryKills.optional(),
 })
 
 /**
@@ -107,6 +109,7 @@ export class SessionReports extends EventEmitter<{ measured: [nodes: ReadonlySet
       lastUsedAt: this.#deps.activity.lastUsed(session).getTime(),
       stopsAt: ahead?.stopsAt ?? null,
       stopsFor: ahead?.stopsFor ?? null,
+      ...(usage?.memoryKills && { memoryKills: usage.memoryKills }),
     }
   }
 }

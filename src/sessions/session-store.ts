@@ -22,6 +22,7 @@ export type SessionChanges = Partial<
     | 'sharedApps'
     | 'programs'
     | 'serverFailures'
+    | 'activeCause'
   >
 >
 

@@ -2,6 +2,7 @@ import type { ClusterOptions } from '../launcher/cluster-options.ts'
 import type { IdeName } from '../config/ide-names.ts'
 import type { ChosenApp } from '../ides/apps/chosen-app.ts'
 import type { UsedProgram } from '../ides/environments/used-programs.ts'
+import type { KeptActive } from './idle/busy-cause.ts'
 
 /**
  * States of a session as users see them. Stopped and Failed are final. A Lost session is on an
@@ -62,6 +63,7 @@ export type ReasonCode =
   | 'suspended'
   | 'unsaved-output'
   | 'exposed'
+  | 'memory-limit'
 
 /** What stops a session, if its owner does not. The codes are stored, so never change one. */
 export type StopCode = 'limit' | 'administrator' | 'maintenance' | 'server-failure'
@@ -128,6 +130,8 @@ export interface Session {
   readonly lastUsedAt: Date
   /** When it was last busy; null if never. */
   readonly lastBusyAt: Date | null
+  /** What last kept it active without its user; see `keptActive`. */
+  readonly activeCause?: KeptActive | null
   /** Until when the owner wants to keep it regardless of the limits; null if the limits apply. */
   readonly keepUntil: Date | null
   /** Why it is being stopped, as a sentence; null if its owner stops it. */

@@ -6,6 +6,7 @@ import { withShared } from './web-apps/app-sharing.ts'
 import { type AppTables, chooseApp, chooseAppAgain } from '../ides/apps/chosen-app.ts'
 import type { FieldValues } from '../ides/apps/field-values.ts'
 import type { RequestedVersions } from '../ides/environments/versions.ts'
+import type { ResourceRequest } from './chosen-resources.ts'
 import { grantRun, type RunGrantDeps } from './run-grant.ts'
 import type { SessionCache } from './session-cache.ts'
 import { stoppedBy, type Stopper, stoppedWhileLost } from './lost-sentences.ts'
@@ -270,13 +271,14 @@ export class Sessions {
    * Starts a session again that has ended or is lost. It keeps its id, so that open pages connect
    * again. A lost session starts on another node if possible. Throws SESSION_NOT_LOST if the session
    * has not ended, NO_NODE if no node accepts it, and the errors of `startSession` if its owner may
-   * not start such a session any more.
+   * not start such a session any more. `resources` replace those of the last run.
    */
   async restartSession(
     user: string,
     id: string,
     precondition?: Precondition,
     origin?: Origin,
+    resources?: ResourceRequest,
   ): Promise<Session> {
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       // This node may not know yet that the session has just ended or was marked as lost.
@@ -286,8 +288,14 @@ export class Sessions {
       if (!canRestart(session)) throw new AtelierError('SESSION_NOT_LOST')
       // A lost session still counts towards the limits, with what it was granted.
       const isLost = session.state === 'Lost'
+      if (isLost && resources !== undefined)
+        throw new AtelierError(
+          'BAD_REQUEST',
+          'profile: stop the lost session to change its profile.',
+        )
+      const wanted = { ...session, ...resources }
       const app = isLost ? undefined : session.app && chooseAppAgain(this.#deps.apps(), session.app)
-      const grant = isLost ? undefined : await grantRun(this.#deps, user, session, app)
+      const grant = isLost ? undefined : await grantRun(this.#deps, user, wanted, app)
       const request = {
         user,
         seed: id,

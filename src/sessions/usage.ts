@@ -16,6 +16,7 @@ export interface Load {
   readonly cpuPercent: number
   /** See JobUsage. */
   readonly terminalPrograms: number | null
+  readonly workingPrograms?: JobUsage['workingPrograms']
   /** The peak use of its GPUs, in percent of one; null if their current use is unknown. Missing without GPUs. */
   readonly gpuPercent?: number | null
 }
@@ -87,12 +88,12 @@ export class Usage extends EventEmitter<{ measured: [] }> {
     const now = this.of(session)
     const last = now && this.#jobs.get(now.id)
     if (now === undefined || last === undefined) return undefined
-    const { cpuPercent, terminalPrograms } = now
+    const { cpuPercent, terminalPrograms, workingPrograms } = now
     const history = this.#history.get(now.id) ?? []
     if (history.length < 2) return undefined
     const first = history.find(({ at }) => last.at - at <= window)
     const elapsed = first === undefined ? 0 : last.at - first.at
-    const others = { terminalPrograms, ...gpuLoad(last, history, window) }
+    const others = { terminalPrograms, workingPrograms, ...gpuLoad(last, history, window) }
     if (first === undefined || elapsed === 0) return { cpuPercent, ...others }
     const seconds = Math.max(0, now.cpuSeconds - first.usage.cpuSeconds)
     return { cpuPercent: (100_000 * seconds) / elapsed, ...others }
@@ -146,6 +147,8 @@ export interface MeasuredUse {
   /** Percent of one processor. */
   readonly cpuPercent: number
   readonly memoryBytes: number
+  /** See JobUsage. */
+  readonly peakBytes?: number
   /** Since the start. */
   readonly cpuSeconds: number
   /** Percent of one GPU; missing if unknown. */
@@ -197,8 +200,8 @@ export class NoteUsage implements Task {
   #measured(kind: MeasuredUse['kind'], work: MeasuredJob): readonly MeasuredUse[] {
     const use = this.#deps.usage.of(work)
     if (use === undefined) return []
-    const { cpuPercent, cpuSeconds, residentBytes: memoryBytes, gpuPercent } = use
-    const gpus = gpuPercent == null ? {} : { gpuPercent }
-    return [{ kind, id: work.id, epoch: work.epoch, cpuPercent, cpuSeconds, memoryBytes, ...gpus }]
+    const { cpuPercent, cpuSeconds, residentBytes: memoryBytes, gpuPercent, peakBytes } = use
+    const more = { ...(gpuPercent != null && { gpuPercent }), ...(peakBytes && { peakBytes }) }
+    return [{ kind, id: work.id, epoch: work.epoch, cpuPercent, cpuSeconds, memoryBytes, ...more }]
   }
 }

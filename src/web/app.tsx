@@ -19,6 +19,9 @@ const JobPage = pageLater(async () => (await import('./jobs/detail/job-page.tsx'
 // Loaded on demand: sessions and jobs do not need what shows files.
 const FilesPage = pageLater(async () => (await import('./files/page/files-page.tsx')).FilesPage)
 const ViewPage = pageLater(async () => (await import('./files/view/view-page.tsx')).ViewPage)
+const VersionsPage = pageLater(
+  async () => (await import('./files/versions/versions-page.tsx')).VersionsPage,
+)
 
 const GitLinkPage = pageLater(
   async () => (await import('./git-link/git-link-page.tsx')).GitLinkPage,
@@ -60,6 +63,7 @@ export function App(): ReactNode {
               </Route>
               <Route path="/files" component={FilesPage} />
               <Route path="/files/view" component={ViewPage} />
+              <Route path="/files/versions" component={VersionsPage} />
               <Route path="/tokens" component={TokensPage} />
               <Route path="/admin" component={AdminPage} />
               <Route path="/admin/history" component={AdminHistoryPage} />

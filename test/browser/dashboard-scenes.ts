@@ -135,6 +135,7 @@ function someHistory(count: number): readonly HistoryJson[] {
       exitCode: isJob ? n % 2 : null,
       cpuSeconds: n % 4 === 3 ? null : n * 777,
       peakMemoryBytes: n % 4 === 3 ? null : (n + 1) * 0.4 * GIB,
+      isPeakExact: isJob,
     } as const
   })
 }

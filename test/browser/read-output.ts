@@ -184,7 +184,7 @@ exit 3`,
       return (await user.request<{ samples: unknown[] }>('GET', path)).body.samples.length > 1
     })
     await scripts.finish(script)
-    await page.getByText('Exit code 3', { exact: true }).waitFor()
+    await page.getByText('Failed', { exact: true }).waitFor()
     await page.getByText('3: error').waitFor()
     await page.getByText(/ CPU time/).waitFor()
     await page.getByText(/^CPU: latest .* peak /).waitFor()

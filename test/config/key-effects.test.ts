@@ -352,6 +352,12 @@ const EFFECTS: Readonly<Record<string, (t: Test) => void | Promise<void>>> = {
     const { items } = JSON.parse(stdout) as { items: { name: string; state: string }[] }
     t.equal(items.find(({ name }) => name === 'rstudio')?.state, 'installed')
   },
+  'ides.history_mib': async (t) => {
+    const config = configOf('ides.in_images=["jupyterlab"]', 'ides.history_mib=7')
+    const context = { sessionId: 'i', prefix: '/s/i', home: '/home/ada', secret: '' }
+    const { script } = await configuredIdes(config, silent).get('jupyterlab').command(context)
+    t.match(script, 'GIVEN_HISTORY_MIB="7"')
+  },
   'ides.keep_notebook_output': async (t) => {
     const scriptOf = async (...settings: string[]) => {
       const ides = configuredIdes(configOf('ides.in_images=["jupyterlab"]', ...settings), silent)

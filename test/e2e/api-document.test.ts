@@ -122,6 +122,11 @@ t.test('the API matches its OpenAPI document', async (t) => {
       return (JSON.parse(text) as { items: { newPath: string }[] }).items[0]?.newPath ?? ''
     }
     const removed = await move('removeFiles', `${folder}/b.txt`)
+    await call('listVersionedFiles')
+    await call('configureHistory', { body: { isOff: false } })
+    await call('listFileVersions', read)
+    await call('copyFileVersion', { body: { path: `${folder}/a.txt`, id: 'none' } })
+    await call('clearHistory', read)
     await call('listBin', { query: `?near=${folder}` })
     t.equal(await move('restoreFiles', removed), `${folder}/b.txt`)
     await move('eraseFiles', await move('removeFiles', `${folder}/b.txt`))

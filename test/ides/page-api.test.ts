@@ -47,3 +47,40 @@ t.test('an IDE warns for a team folder although the home has room', async (t) =>
   const disk = { warning: null, teamWarnings: [{ step: 1, text: 'Full.', teams: ['lab'] }] }
   t.equal(await noticesWith({ '/files/disk?background=true': disk }), 'Full.')
 })
+
+const GIB = 2 ** 30
+const FULL = { state: 'Active', startedAt: 'a', limits: { memoryBytes: GIB }, cluster: null }
+
+t.test('an IDE names the memory that was full once for each kill, and guesses none', async (t) => {
+  const marks = new Map<string, string>()
+  const localStorage = { getItem: marks.get.bind(marks), setItem: marks.set.bind(marks) }
+  const untoldKill = runInNewContext(`${SOURCE}\nuntoldKill`, { SESSION: 's', localStorage })
+  const after = (count: number, cause: string) =>
+    untoldKill({ ...FULL, outOfMemory: { count, cause } })
+  t.equal(untoldKill(FULL), undefined)
+  t.match(after(1, 'limit'), 'its limit of 1 GiB')
+  t.equal(after(1, 'limit'), undefined)
+  t.match(after(2, 'server'), /^The server ran out of memory/)
+})
+
+t.test('an IDE offers the next larger profile that changes nothing else', async (t) => {
+  const profile = (name: string, gib: number, more = {}) => ({
+    name,
+    memoryBytes: gib * GIB,
+    cluster: null,
+    options: null,
+    ...more,
+  })
+  const items = [
+    profile('same', 1),
+    profile('huge', 8),
+    profile('large', 4),
+    profile('elsewhere', 2, { cluster: 'Slurm' }),
+    profile('gpu', 2, { options: { gpus: 1 } }),
+    profile('image', 2, { options: { image: 'other' } }),
+  ]
+  const fetch = async () => Response.json({ items })
+  const largerProfile = runInNewContext(`${SOURCE}\nlargerProfile`, { location: {}, fetch })
+  t.equal((await largerProfile({ ...FULL, outOfMemory: { cause: 'limit' } })).name, 'large')
+  t.equal(await largerProfile({ ...FULL, outOfMemory: { cause: 'server' } }), undefined)
+})

@@ -197,8 +197,10 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
   nodes: ['src/api/files/file-servers.ts', 'src/nodes/', 'src/sessions/placement', 'src/wiring/'],
   notebooks: [
     'src/api/projects/',
+    'src/files/versions/',
     'src/ides/environments/',
     'src/ides/jupyter/',
+    'src/web/files/versions/',
     'src/web/git-link/',
     'src/web/projects/',
   ],

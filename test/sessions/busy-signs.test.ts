@@ -15,16 +15,28 @@ const rests: Load = { cpuPercent: 1, terminalPrograms: 0 }
 
 for (const [what, load, own, expected] of [
   ['no sign of activity', rests, false, false],
-  ['a kernel is busy', rests, true, true],
-  ['a tenth of a processor is in use', { ...rests, cpuPercent: 10 }, false, true],
-  ['a program runs in a terminal', { ...rests, terminalPrograms: 1 }, false, true],
-  ['high CPU usage, and the IDE does not respond', { ...rests, cpuPercent: 99 }, undefined, true],
-  ['a GPU is busy', { ...rests, gpuPercent: 5 }, false, true],
+  ['a kernel is busy', rests, true, 'ide'],
+  ['a tenth of a processor is in use', { ...rests, cpuPercent: 10 }, false, 'processor'],
+  ['a program runs in a terminal', { ...rests, terminalPrograms: 1 }, false, 'terminal'],
+  [
+    'it waits for the keyboard',
+    { ...rests, terminalPrograms: 1, workingPrograms: [] },
+    false,
+    false,
+  ],
+  ['a busy kernel uses a processor', { ...rests, cpuPercent: 99 }, true, 'ide'],
+  [
+    'high CPU usage, and the IDE does not respond',
+    { ...rests, cpuPercent: 99 },
+    undefined,
+    'processor',
+  ],
+  ['a GPU is busy', { ...rests, gpuPercent: 5 }, false, 'gpu'],
   ['a GPU is held but not used', { ...rests, gpuPercent: 4 }, false, false],
   ['the use of a GPU is unknown', { ...rests, gpuPercent: null }, false, undefined],
   ['the IDE does not respond', rests, undefined, undefined],
   ['no usage data', undefined, false, undefined],
-  ['no usage data, but a kernel is busy', undefined, true, true],
+  ['no usage data, but a kernel is busy', undefined, true, 'ide'],
   [
     'the back end does not report terminal programs',
     { ...rests, terminalPrograms: null },
@@ -34,7 +46,8 @@ for (const [what, load, own, expected] of [
 ] as const) {
   t.test(what, async (t) => {
     const signs = new BusySigns({ usage: { load: () => load }, jobs: { isBusy: async () => own } })
-    t.equal(await signs.isBusy(active, 60_000, signal), expected)
+    const cause = await signs.findCause(active, 60_000, signal)
+    t.equal(cause && cause.sign, expected)
   })
 }
 
@@ -45,7 +58,7 @@ t.test('the load of the last minute at most counts, also without an address', as
     jobs: { isBusy: async () => false },
   })
   for (const window of [5000, 3_600_000]) {
-    t.equal(await signs.isBusy({ ...active, location: null }, window, signal), undefined)
+    t.equal(await signs.findCause({ ...active, location: null }, window, signal), undefined)
   }
   t.strictSame(windows, [5000, 60_000])
 })

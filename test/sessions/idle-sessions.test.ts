@@ -87,6 +87,21 @@ nodeTest('an unused session becomes Idle, and Active when it is used or busy', a
   t.equal(node.state.reads, 0)
 })
 
+nodeTest('a session keeps what makes it active until it is used or Idle', async (t, node) => {
+  const causeAfter = async (seconds: number, isBusy: boolean) => {
+    node.state.answer = async () => isBusy
+    await node.mark(seconds)
+    return node.state.row?.activeCause
+  }
+  const first = await causeAfter(10, true)
+  t.strictSame(first, { sign: 'ide', programs: [], since: new Date(Date.now()).toISOString() })
+  t.equal(await causeAfter(5, false), first, 'a pause of the work')
+  t.equal(await causeAfter(5, true), first)
+  node.activity.used(USED.id)
+  t.equal((await causeAfter(10, true))?.since, new Date(Date.now()).toISOString(), 'after a use')
+  t.equal(await causeAfter(20, false), null)
+})
+
 nodeTest(
   'a session is stopped at its maximum age even while it is in use',
   async (t, { stop }) => void t.equal(await stop(5), 'Stopping'),

@@ -64,6 +64,7 @@ const cases: [string, Partial<Session>, Job | undefined, after: number, expected
       do: 'set',
       state: 'Failed',
       reason: 'It ended unexpectedly: The job reached its memory limit of 9 MiB.',
+      reasonCode: 'memory-limit',
     },
   ],
   [
@@ -227,11 +228,11 @@ const cases: [string, Partial<Session>, Job | undefined, after: number, expected
     { do: 'set', state: 'Failed', reason: /unexpectedly: exit code 1/ },
   ],
   [
-    'suggests a reason if the job was killed',
+    'guesses no reason if the job was killed',
     { state: 'Active' },
     oom,
     0,
-    { reason: /run out of memory/ },
+    { reason: /it was killed[^.]*\.$/ },
   ],
   [
     'an active session fails if the Launcher does not know its job',
@@ -319,14 +320,13 @@ t.test('the next step depends on the desired state and the state of the job', as
 })
 
 t.test('the owner learns how the job of a session has ended', async (t) => {
-  const MEMORY = 'The server may have run out of memory.'
   for (const [status, exitCode, statusMessage, how] of [
     ['Canceled', null, '', 'canceled.'],
     ['Killed', 0, '', 'exit code 0.'],
     ['Finished', 2, 'Out of memory', 'exit code 2 (Out of memory).'],
     ['Finished', 126, '', 'its program could not run.'],
-    ['Killed', 137, '', `it was killed. ${MEMORY}`],
-    ['Killed', 137, 'SIGKILL', `it was killed (SIGKILL). ${MEMORY}`],
+    ['Killed', 137, '', 'it was killed.'],
+    ['Killed', 137, 'SIGKILL', 'it was killed (SIGKILL).'],
     ['Killed', 137, 'OUT_OF_MEMORY', 'OUT_OF_MEMORY'],
   ] as const) {
     const ended = job({ status, exitCode, statusMessage })

@@ -6,6 +6,7 @@ import { numberOrNull, textOrNull, time } from '../response-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { gpuResponse } from '../nodes/gpus.ts'
 import { nodeResponse } from '../nodes/node-json.ts'
+import { keptActiveResponse } from '../sessions/session-json.ts'
 
 const totals = {
   sessions: z.int().describe('Sessions that have not ended.'),
@@ -68,6 +69,7 @@ export const runningResponse = z
     startedAt: time.nullable().describe('When the session became ready or the job started.'),
     cpuPercent: numberOrNull.describe('Percent of one processor; null if unknown.'),
     memoryBytes: numberOrNull.describe('Null if unknown.'),
+    keptActive: keptActiveResponse.optional(),
   })
   .meta({ id: 'LivingWork', description: 'A session or job that has not ended, of any user.' })
 
@@ -97,9 +99,11 @@ export type SeriesJson = Omit<DeepReadonly<z.input<typeof seriesResponse>>, 'ite
 }
 
 /** Converts a session or job to `runningResponse`. */
-export function runningJson({ createdAt, startedAt, ...reported }: RunningWork): RunningJson {
+export function runningJson(work: RunningWork): RunningJson {
+  const { createdAt, startedAt, keptActive, ...reported } = work
   return {
     ...reported,
+    ...(keptActive && { keptActive }),
     createdAt: createdAt.toISOString(),
     startedAt: startedAt?.toISOString() ?? null,
   }

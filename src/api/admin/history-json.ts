@@ -40,6 +40,11 @@ export const historyResponse = z
     exitCode: z.int().nullable().describe('Exit code of a job.'),
     cpuSeconds: numberOrNull.describe('Null if not measured.'),
     peakMemoryBytes: numberOrNull.describe('Null if not measured.'),
+    isPeakExact: z
+      .boolean()
+      .describe(
+        'True if the kernel has recorded the peak. Otherwise it comes from samples, and may be too low.',
+      ),
   })
   .meta({ id: 'HistoryEntry', description: 'A session or job that has ended.' })
 

@@ -7,7 +7,7 @@ import {
   type WorkbenchJob,
 } from '../../jobs/workbench-job.ts'
 import type { Maintenance } from '../../nodes/maintenance/maintenance.ts'
-import { numberOrNull, textList, textOrNull, time } from '../response-fields.ts'
+import { numberOrNull, textList, textOrNull, time, trueOrMissing } from '../response-fields.ts'
 import { deadlineResponse, deadlineJson } from '../sessions/session-json.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'
@@ -84,6 +84,9 @@ export const jobResponse = z
     endedAt: time.nullable(),
     cpuSeconds: numberOrNull.describe('Total processor time; null while the job runs.'),
     peakMemoryBytes: numberOrNull.describe('Peak memory use.'),
+    isPeakExact: trueOrMissing.describe(
+      'Set if the kernel has recorded the peak. Otherwise it comes from samples, and may be too low.',
+    ),
     cpuPercent: numberOrNull.describe('Percent of one processor; null if unknown.'),
     memoryBytes: numberOrNull.describe('Null if unknown.'),
     outputBytes: numberOrNull.describe('Size of the output; null while the job runs.'),

@@ -1,5 +1,7 @@
 import { z } from 'zod'
 import { AtelierError } from '../../errors.ts'
+import { withProfile } from '../../sessions/chosen-resources.ts'
+import type { Profiles } from '../../sessions/grants.ts'
 import { isFinal } from '../../sessions/session.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'
@@ -16,6 +18,7 @@ import {
 export interface RestartDeps extends ClusterChoiceDeps {
   readonly sessions: Pick<Sessions, 'findSession' | 'restartSession' | 'moveSession'>
   readonly extras: SessionExtras
+  readonly profiles: Pick<Profiles, 'list'>
 }
 
 const restartSession = {
@@ -32,6 +35,11 @@ const restartSession = {
       .optional()
       .describe('Apply the change only if the session has this ETag.'),
   },
+  body: z
+    .strictObject({
+      profile: z.string().min(1).max(100).optional().describe('Another resource profile.'),
+    })
+    .optional(),
   errors: [
     'SESSION_NOT_FOUND',
     'SESSION_NOT_LOST',
@@ -72,13 +80,18 @@ const moveSession = {
 /** Routes that start a session again: after its end, or on another node before a maintenance. */
 export function restartRoutes(api: Api, deps: RestartDeps): void {
   const { sessions, extras } = deps
-  api.add('sessions', restartSession, async ({ user, origin, params, headers }) => {
+  api.add('sessions', restartSession, async ({ user, origin, params, headers, body: change }) => {
     const only = parsePrecondition(headers['if-match'])
-    const { state, cluster, options } = await sessions.findSession(user, params.id)
+    const { state, profile, cluster, options: before } = await sessions.findSession(user, params.id)
+    const resources =
+      change?.profile === undefined
+        ? undefined
+        : withProfile({ profile, options: before }, change.profile, await deps.profiles.list(user))
+    const options = resources === undefined ? before : (resources.options ?? null)
     if (isFinal(state) && (cluster !== null || options !== null)) {
       await checkChoice(user, 'sessions', { cluster, options }, deps)
     }
-    const session = await sessions.restartSession(user, params.id, only, origin)
+    const session = await sessions.restartSession(user, params.id, only, origin, resources)
     const body = sessionJson(session, extras)
     return { status: 202, headers: { ETag: etagOf(session) }, body }
   })

@@ -1,12 +1,21 @@
 import { z } from 'zod'
 import { isOpen } from '../../sessions/external/next-external-step.ts'
+import { BUSY_SIGNS, keptActive } from '../../sessions/idle/busy-cause.ts'
+import { MEMORY_CAUSES } from '../../launcher/service/job.ts'
 import type { Deadline } from '../../nodes/cluster-node.ts'
 import type { Maintenance } from '../../nodes/maintenance/maintenance.ts'
 import { keptSentence, resumedSentence, willResume } from '../../sessions/maintenance-stops.ts'
 import type { Precondition } from '../../sessions/sessions.ts'
 import type { SessionReport } from '../../sessions/session-reports.ts'
 import { isFinal, type Session, SESSION_DESIRES, SESSION_STATES } from '../../sessions/session.ts'
-import { numberOrNull, optionalText, textOrNull, time, trueOrMissing } from '../response-fields.ts'
+import {
+  numberOrNull,
+  optionalText,
+  textList,
+  textOrNull,
+  time,
+  trueOrMissing,
+} from '../response-fields.ts'
 import { ideName } from './ide-name.ts'
 import { titleOfApp } from '../../ides/apps/chosen-app.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
@@ -35,6 +44,14 @@ export const deadlineResponse = z.object({
 export function deadlineJson({ at, reason }: Deadline) {
   return { at: at.toISOString(), reason }
 }
+
+export const keptActiveResponse = z
+  .object({
+    sign: z.enum(BUSY_SIGNS).describe('`ide` is a busy kernel or R.'),
+    programs: textList.describe('The names of the programs in terminals, if they are known.'),
+    since: time,
+  })
+  .describe('Set while work keeps a session active without its user.')
 
 /** A session as its owner sees it. */
 export const sessionResponse = z
@@ -89,6 +106,17 @@ export const sessionResponse = z
     resumed: optionalText.describe(
       'If it runs again after a maintenance or the failure of its server: what was lost, in sentences.',
     ),
+    keptActive: keptActiveResponse.optional(),
+    outOfMemory: z
+      .object({
+        cause: z.enum(MEMORY_CAUSES).describe('Which memory was full.'),
+        count: z
+          .int()
+          .optional()
+          .describe('The number of killed programs, while the session runs.'),
+      })
+      .optional()
+      .describe('Set if the system is known to have killed a program of its current run.'),
     logTail: textOrNull.describe("The last lines of the IDE's output, if it has failed."),
     createdAt: time,
     startedAt: time.describe(
@@ -161,6 +189,7 @@ export function sessionJson(session: Session, extras: SessionExtras): SessionJso
     ...maintenanceJson(session, extras),
     ...(willResume(session) && { willResume: true }),
     ...(isOpen(session) && session.isResumed && { resumed: resumedSentence(session) }),
+    ...causesJson(session, report),
     logTail: session.logTail,
     createdAt: session.createdAt.toISOString(),
     startedAt: session.startedAt.toISOString(),
@@ -172,6 +201,16 @@ export function sessionJson(session: Session, extras: SessionExtras): SessionJso
     reachable: isFinal(session.state) || extras.isReachable(session),
     version: session.version,
   }
+}
+
+function causesJson(
+  session: Session,
+  { lastUsedAt, memoryKills }: SessionReport,
+): Pick<SessionJson, 'keptActive' | 'outOfMemory'> {
+  if (session.reasonCode === 'memory-limit') return { outOfMemory: { cause: 'limit' } }
+  if (!isOpen(session)) return {}
+  const active = keptActive({ ...session, lastUsedAt: new Date(lastUsedAt) })
+  return { ...(active && { keptActive: active }), ...(memoryKills && { outOfMemory: memoryKills }) }
 }
 
 /** Returns the field `maintenance` of a session, which changes without a new version. */

@@ -52,6 +52,7 @@ const jobBody = z.looseObject({
   session: text,
   schedule: text,
   state: z.string(),
+  desired: z.string().optional(),
   reason: text,
   exitCode: number,
   createdAt: z.string(),
@@ -59,6 +60,7 @@ const jobBody = z.looseObject({
   endedAt: text,
   cpuSeconds: number,
   peakMemoryBytes: number,
+  isPeakExact: z.boolean().optional(),
   outputBytes: number,
 })
 

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import type { StartJson } from '../../api/sessions/session-json.ts'
+import { BUSY_SIGNS } from '../../sessions/idle/busy-cause.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import { maintenanceBody } from './own-jobs.ts'
 import { CommandFailure } from '../failure.ts'
@@ -22,7 +23,7 @@ const sessionBody = z.looseObject({
   profile: z.string().nullish(),
   folder: z.string().nullish(),
   cluster: z.string().nullish(),
-  options: z.looseObject({}).nullish(),
+  options: z.looseObject({ image: z.string().nullish() }).nullish(),
   waitsFor: z.string().nullish(),
   endsAt: z.string().nullish(),
   clusterJobId: z.string().optional(),
@@ -30,6 +31,16 @@ const sessionBody = z.looseObject({
   stateAt: z.string(),
   stopsAt: z.string().nullish(),
   keepUntil: z.string().nullish(),
+  startedAt: z.string().optional(),
+  lastUsedAt: z.string().optional(),
+  host: z.string().nullish(),
+  memoryBytes: z.number().nullish(),
+  limits: z.looseObject({ memoryBytes: z.number().nullable() }).optional(),
+  keptActive: z
+    .object({ sign: z.enum(BUSY_SIGNS), programs: z.array(z.string()), since: z.string() })
+    .optional()
+    .catch(undefined),
+  version: z.int().optional(),
   maintenance: maintenanceBody,
 })
 
@@ -46,7 +57,7 @@ const portBody = z.looseObject({
 
 type OwnPort = z.infer<typeof portBody>
 
-const appsBody = z.object({ items: z.array(z.object({ name: z.string() })) })
+const namesBody = z.object({ items: z.array(z.object({ name: z.string() })) })
 
 export class OwnSessions extends ApiCalls {
   /** Returns all sessions, oldest first. Administrators and roles may name another `user`. */
@@ -95,6 +106,28 @@ export class OwnSessions extends ApiCalls {
     return sessionBody.parse(await this.client.request('POST', path))
   }
 
+  /** Starts a session again with another profile. A running session stops first, but only if the user may have the profile. */
+  async restartWith(
+    session: OwnSession,
+    profile: string,
+    signal: AbortSignal,
+  ): Promise<OwnSession> {
+    const offered = namesBody.parse(await this.client.request('GET', '/api/v1/profiles')).items
+    if (!offered.some(({ name }) => name === profile)) {
+      const names = offered.map(({ name }) => name).join(', ') || 'none'
+      const message = `You have no resource profile ${profile}. Available: ${names}.`
+      throw new CommandFailure('PROFILE_UNKNOWN', message)
+    }
+    const path = `/api/v1/sessions/${session.id}`
+    const hasEnded = ({ state }: OwnSession) => state === 'Stopped' || state === 'Failed'
+    if (!hasEnded(session)) {
+      // The same request would remove a session that has ended meanwhile.
+      await this.client.request('DELETE', path, undefined, { 'if-match': `"${session.version}"` })
+      await this.until(session, hasEnded, signal)
+    }
+    return sessionBody.parse(await this.client.request('POST', `${path}/restart`, { profile }))
+  }
+
   /** Returns the names of the site's apps. */
   async appNames(): Promise<readonly string[]> {
     const answer = await this.client.request('GET', '/api/v1/apps').catch((error: unknown) => {
@@ -102,7 +135,7 @@ export class OwnSessions extends ApiCalls {
       if (error instanceof CommandFailure && error.code === 'NOT_FOUND') return { items: [] }
       throw error
     })
-    return appsBody.parse(answer).items.map(({ name }) => name)
+    return namesBody.parse(answer).items.map(({ name }) => name)
   }
 
   /** Waits until a session meets a condition. */

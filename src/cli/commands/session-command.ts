@@ -9,13 +9,14 @@ import {
   openSession,
   restartSession,
   showPorts,
+  showSession,
   startSession,
   stopSession,
   type KeepOptions,
   type Options,
+  type RestartOptions,
   type StartOptions,
   type StopOptions,
-  type WaitOptions,
 } from '../session-actions.ts'
 import { withResources } from '../options/resource-flags.ts'
 import { withFields } from '../options/field-option.ts'
@@ -32,6 +33,15 @@ export function sessionCommand(context: CliContext): Command {
       ['atelier session list --json', 'with all fields of the API'],
     ],
   }).action((options: Options) => listSessions(context, options))
+
+  const show = apiCommand('show', {
+    summary: 'show one session, and what keeps it active',
+    description:
+      'Shows the state of a session, its memory, when it was last used, and what keeps it active without you.',
+    examples: [['atelier session show thesis', 'one fact per line']],
+  })
+    .addArgument(session)
+    .action((wanted: string, options: Options) => showSession(context, wanted, options))
 
   const startLeaf = apiCommand('start', {
     summary: 'start a session',
@@ -98,11 +108,13 @@ export function sessionCommand(context: CliContext): Command {
     examples: [
       ['atelier session restart thesis', 'prints the id and state of the session'],
       ['atelier session restart thesis --wait', 'waits until the session is ready'],
+      ['atelier session restart thesis --profile large', 'continues with more memory'],
     ],
   })
     .addArgument(session)
+    .option('--profile <name>', 'another resource profile; stops the session first if it runs')
     .option('--wait', 'wait until the session is ready; exit with code 1 if it fails')
-    .action((wanted: string, options: Options & WaitOptions) =>
+    .action((wanted: string, options: Options & RestartOptions) =>
       restartSession(context, wanted, options),
     )
 
@@ -146,6 +158,6 @@ export function sessionCommand(context: CliContext): Command {
     .description(
       'Your sessions on this machine, as on the home page. The account that runs Atelier needs no sign-in. After "atelier login", or with an API token in the environment, these commands work with any server.',
     )
-  for (const each of [list, start, open, keep, stop, restart, ports]) command.addCommand(each)
+  for (const each of [list, show, start, open, keep, stop, restart, ports]) command.addCommand(each)
   return command
 }

@@ -1,3 +1,4 @@
+import { jobOutcome } from '../../jobs/job-outcome.ts'
 import { parseUsedPrograms, SESSION_MARK } from '../../ides/environments/used-programs.ts'
 import { formatTime } from '../../system/formats/format-time.ts'
 import { ownCommand } from '../../system/own-command.ts'
@@ -96,7 +97,7 @@ export async function listJobs(context: CliContext, options: Options & ListOptio
     job.id,
     ...(allUsers ? [job.user] : []),
     job.name,
-    job.state,
+    jobOutcome(job),
     job.exitCode === null ? '' : String(job.exitCode),
     formatTime(job.createdAt),
     runTime(job),
@@ -115,7 +116,7 @@ export async function listJobs(context: CliContext, options: Options & ListOptio
   print(context, options, { text, json: { items } })
   if (state?.includes('Failed') && !state.includes('Finished')) {
     context.stderr.write(
-      'atelier: Jobs whose script exited with an error have the state Finished. To list them too, use --failed instead of --state.\n',
+      'atelier: --state takes the states of the API, in which a script that exits with an error is Finished. To list such jobs too, use --failed instead of --state.\n',
     )
   }
 }
@@ -127,7 +128,7 @@ export async function showJob(context: CliContext, id: string, options: Options)
   const tasks = await jobs.tasks(id)
   const rows = tasks.map(({ index, state, exitCode, reason }) => [
     String(index),
-    state,
+    jobOutcome({ state, exitCode, desired: job.desired }),
     String(exitCode ?? ''),
     reason ?? '',
   ])
@@ -144,7 +145,7 @@ export async function stopJob(
   const { task, force = false } = options
   if (task !== undefined) await jobs.stopTask(id, task)
   const job = task === undefined ? await jobs.stop({ id }, force) : await jobs.get(id)
-  print(context, options, { text: `${job.id}  ${job.state}`, json: job })
+  print(context, options, { text: `${job.id}  ${jobOutcome(job)}`, json: job })
 }
 
 function runTime({ startedAt, endedAt }: OwnJob): string {

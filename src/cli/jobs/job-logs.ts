@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { jobOutcome } from '../../jobs/job-outcome.ts'
 import type { ApiClient } from '../client/api-client.ts'
 import type { CliContext } from '../context.ts'
 import { CommandFailure, ExitWith } from '../failure.ts'
@@ -58,7 +59,7 @@ export async function printSubmitted(
   for (const note of directiveNotes(job)) context.stderr.write(`atelier: ${note}\n`)
   if (!options.follow) {
     print(context, options, {
-      text: options.idOnly ? job.id : `${job.id}  ${job.state}`,
+      text: options.idOnly ? job.id : `${job.id}  ${jobOutcome(job)}`,
       json: job,
     })
     return

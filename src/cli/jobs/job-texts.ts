@@ -2,6 +2,7 @@ import { posix } from 'node:path'
 import { formatTime } from '../../system/formats/format-time.ts'
 import { CommandFailure } from '../failure.ts'
 import type { OwnJob } from '../client/own-jobs.ts'
+import { jobOutcome } from '../../jobs/job-outcome.ts'
 import { SECRETS_VARIABLE } from '../../jobs/requests/job-variables.ts'
 
 /** Resolves a path of the server relative to `directory`, which is undefined on another computer. */
@@ -75,7 +76,7 @@ export function jobText(job: OwnJob): string {
   const lines: [string, string | number | null | undefined][] = [
     ['Id', job.id],
     ['Name', job.name],
-    ['State', job.state + (job.exitCode === null ? '' : `, exit code ${job.exitCode}`)],
+    ['State', jobOutcome(job) + (job.exitCode === null ? '' : `, exit code ${job.exitCode}`)],
     ['Reason', job.waitsFor ?? job.reason],
     ...(job.warnings ?? []).map((warning): [string, string] => ['Warning', warning]),
     ['Starts', job.expectedStart && `about ${formatTime(job.expectedStart)}`],
@@ -100,10 +101,17 @@ export function jobText(job: OwnJob): string {
     ['Started', job.startedAt && formatTime(job.startedAt)],
     ['Ended', job.endedAt && formatTime(job.endedAt)],
     ['CPU', job.cpuSeconds === null ? null : `${job.cpuSeconds.toFixed(1)} s`],
-    ['Memory', job.peakMemoryBytes === null ? null : `${mib(job.peakMemoryBytes)} MiB peak`],
+    ['Memory', peakText(job)],
     ['Output', job.outputBytes === null ? null : `${job.outputBytes} bytes`],
   ]
-  return lines
+  return factLines(lines)
+}
+
+/** Formats facts, one per line, without those that have no value. */
+export function factLines(
+  facts: readonly (readonly [name: string, value: string | number | null | undefined])[],
+): string {
+  return facts
     .filter(([, value]) => value !== null && value !== undefined && value !== '')
     .map(([name, value]) => `${name.padEnd(10)} ${value}`)
     .join('\n')
@@ -127,7 +135,12 @@ export function directiveNotes({ directives = [] }: Pick<OwnJob, 'directives'>):
   })
 }
 
-function mib(bytes: number): number {
+function peakText({ peakMemoryBytes, isPeakExact }: OwnJob): string | null {
+  if (peakMemoryBytes === null) return null
+  return `${mib(peakMemoryBytes)} MiB peak${isPeakExact ? '' : ' (sampled)'}`
+}
+
+export function mib(bytes: number): number {
   return Math.ceil(bytes / 1024 / 1024)
 }
 

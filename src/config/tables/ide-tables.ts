@@ -59,6 +59,10 @@ export const idesTable = z
       description:
         'Whether JupyterLab and Jupyter Notebook keep the output that arrives while no tab is open, and write it into the notebook. Running sessions keep their setting.',
     }),
+    history_mib: z.int().min(0).max(100_000).default(256).register(KEY_FACTS, {
+      description:
+        'The most space in each home for the earlier versions of files that JupyterLab and Jupyter Notebook keep, in MiB. A file gets versions if it has at most half this size. 0 turns them off. Running sessions keep their setting.',
+    }),
     jupyter_packages: requirementList.default([]).register(KEY_FACTS, {
       description:
         'More packages that "atelier ide install jupyterlab" installs into Jupyter\'s own environment, such as extensions with a server part. Notebooks cannot import them.',

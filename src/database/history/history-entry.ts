@@ -37,6 +37,7 @@ export interface HistoryEntry {
   /** Total processor time; null if not measured. */
   readonly cpuSeconds: number | null
   readonly peakMemoryBytes: number | null
+  readonly isPeakExact: boolean
 }
 
 /** The end of a page of the history. */

@@ -1,3 +1,4 @@
+import type { KeptActive } from '../../sessions/idle/busy-cause.ts'
 import type { MeasuredUse } from '../../sessions/usage.ts'
 import type { WorkKind } from './history-entry.ts'
 
@@ -16,6 +17,8 @@ export interface RunningWork {
   /** Null if not measured within the last minute. */
   readonly cpuPercent: number | null
   readonly memoryBytes: number | null
+  /** What keeps an unused session active. */
+  readonly keptActive: KeptActive | null
 }
 
 /** The current work of one user or of all. */

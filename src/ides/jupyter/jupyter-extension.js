@@ -1,6 +1,6 @@
 // Runs in the pages of JupyterLab 4 and Jupyter Notebook 7 as a prebuilt extension. It leads back to Atelier, shows notices,
 // warns before the session is stopped, and starts an ended session again, so that the open page can save its changes.
-// It uses page-api.js, settings-check.js, user-extensions.js, shared-folders.js and file-changed.js.
+// It uses page-api.js, settings-check.js, user-extensions.js, shared-folders.js, file-changed.js and the scripts of page/.
 
 /** The modules that JupyterLab shares with its extensions. */
 let shared = {}
@@ -23,7 +23,7 @@ window._JUPYTERLAB.atelier = {
     guardFileChanged(apputils)
     const plugins = [
       routePlugin,
-      menuPlugin(mainmenu, widgets),
+      menuPlugin(mainmenu, apputils, widgets),
       watchPlugin(application, apputils, widgets),
       userExtensionsPlugin(apputils, notebook, widgets),
       sharedFoldersPlugin(apputils),
@@ -63,12 +63,14 @@ const routePlugin = {
 }
 
 /** Adds the menu "Atelier". */
-function menuPlugin({ IMainMenu }, { Menu }) {
+function menuPlugin({ IMainMenu }, { Dialog, Notification }, { Menu, Widget }) {
   return {
     id: 'atelier:menu',
     autoStart: true,
     requires: [IMainMenu],
-    activate({ commands }, mainMenu) {
+    activate(app, mainMenu) {
+      const { commands } = app
+      versionsScript.addVersionsCommand(app, { Dialog, Notification, Widget })
       commands.addCommand('atelier:home', {
         label: 'My Sessions',
         // Reuses the tab that it opened before.
@@ -80,7 +82,8 @@ function menuPlugin({ IMainMenu }, { Menu }) {
       })
       const menu = new Menu({ commands })
       menu.title.label = 'Atelier'
-      for (const command of ['atelier:home', 'atelier:keep']) menu.addItem({ command })
+      for (const command of ['atelier:home', 'atelier:keep', 'atelier:versions'])
+        menu.addItem({ command })
       mainMenu.addMenu(menu, true, { rank: 2000 })
     },
   }
@@ -153,6 +156,7 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
     if (isAsking || askedAbout === session.stateAt) return
     isAsking = true
     askedAbout = session.stateAt
+    const larger = await largerProfile(session)
     // Dialogs open one after the other, and those that are open only say that kernels died.
     Dialog.flush()
     const dialog = new Dialog({
@@ -161,6 +165,7 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
       body: `${session.reason ?? ''} Your changes are still on this page. Start the session again to save them. The new run has none of your variables.`.trim(),
       buttons: [
         Dialog.cancelButton({ label: 'Not now' }),
+        ...(larger ? [Dialog.okButton({ label: larger.label })] : []),
         Dialog.okButton({ label: 'Start again' }),
       ],
     })
@@ -172,20 +177,30 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
     const { button } = await dialog.launch()
     clearInterval(timer)
     try {
-      if (button.accept) await ask('POST', `/sessions/${SESSION}/restart`)
+      if (button.label === larger?.label) await restartWith(larger.name)
+      else if (button.accept) await ask('POST', `/sessions/${SESSION}/restart`)
       const now = await ask('GET', `/sessions/${SESSION}`)
       if (!hasEnded(now)) await untilReady()
     } catch (error) {
-      Notification.error(`The session could not be started again. ${error.message}`, {
-        autoClose: false,
-      })
-      askedAbout = ''
+      sayFailure(error)
     } finally {
       isAsking = false
     }
   }
 
-  const untilReady = async () => {
+  const sayFailure = ({ message }) => {
+    Notification.error(`The session could not be started again. ${message}`, { autoClose: false })
+    askedAbout = ''
+  }
+
+  const restart = async (profile) => {
+    isAsking = true
+    await untilReady(() => restartWith(profile)).catch(sayFailure)
+    isAsking = false
+  }
+
+  /** Calls `start` if there is one, and waits until the session runs. */
+  const untilReady = async (start) => {
     Dialog.flush()
     const body = new Widget()
     const say = (wait) =>
@@ -199,7 +214,9 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
     })
     void dialog.launch().catch(() => undefined)
     // Failed autosaves have queued their errors behind this dialog.
-    const session = await untilRunning(say).finally(() => dialog.isDisposed || Dialog.flush())
+    const session = await Promise.resolve(start?.())
+      .then(() => untilRunning(say))
+      .finally(() => dialog.isDisposed || Dialog.flush())
     await startKernels()
     // If the connection has failed meanwhile, this throws, and the next look starts the kernels.
     await ask('GET', `/sessions/${SESSION}`)
@@ -227,7 +244,10 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
       app = started
       const lookAtAll = () => void Promise.allSettled([look(), showNotices()])
       // JupyterLab shows no notifications that come earlier.
-      void started.restored.then(lookAtAll)
+      void started.restored.then(() => {
+        lookAtAll()
+        memoryScript.watchMemory({ app, restart, Dialog, Notification, Widget })
+      })
       setInterval(lookAtAll, LOOK_MS)
       return async (...lost) => {
         if (isAsking) return

@@ -26,7 +26,7 @@ const QUIET_LAB = [
 export function jupyterScript(
   program: string,
   dialect: JupyterDialect,
-  context: IdeContext & Pick<IdeDeps, 'keepsOutput'>,
+  context: IdeContext & Pick<IdeDeps, 'keepsOutput' | 'historyMib'>,
 ): string {
   const { sessionId, prefix, home, versions = {}, jupyterBuild } = context
   const isClassic = dialect === 'classic'
@@ -62,6 +62,7 @@ export function jupyterScript(
     GIVEN_OWN_TERMINALS: ownTerminals ? 'yes' : '',
     GIVEN_WORKSPACES: workspaces,
     GIVEN_KEEPS_OUTPUT: context.keepsOutput ? 'yes' : '',
+    GIVEN_HISTORY_MIB: String(context.historyMib ?? 0),
   })
 }
 

@@ -35,12 +35,17 @@ export class Jupyter implements Ide {
 
   /** Returns the command of a session. Throws like `Ide.command`. */
   async command(context: IdeContext): Promise<IdeCommand> {
-    const { find, installation, keepsOutput } = this.#deps
+    const { find, installation, keepsOutput, historyMib } = this.#deps
     const { words, version } = await find()
     const isClassic = /^[1-6]\./.test(version ?? '')
     const dialect = this.#name === 'jupyterlab' ? 'lab' : isClassic ? 'classic' : 'notebook'
     return {
-      script: jupyterScript(words[0], dialect, { ...installation, ...context, keepsOutput }),
+      script: jupyterScript(words[0], dialect, {
+        ...installation,
+        ...context,
+        keepsOutput,
+        historyMib,
+      }),
       environment: { JUPYTER_TOKEN: context.secret },
     }
   }

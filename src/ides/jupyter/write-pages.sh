@@ -15,7 +15,10 @@ write_pages() {
     # The extension provides the disabled service itself.
     write_extension atelier 'The way back to Atelier' "$ATELIER_RUNTIME/ides/jupyter/extension.js" \
       '"@jupyterlab/hub-extension:connectionlost"'
-    cat "$ATELIER_RUNTIME/ides/jupyter/assistant_config.py" >"$pages/jupyter_server_config.py"
+    cat "$ATELIER_RUNTIME/ides/jupyter/assistant_config.py" "$ATELIER_RUNTIME/ides/jupyter/jupyter_server_config.py" \
+      >"$pages/jupyter_server_config.py"
+    echo "c.AtelierHistory.max_mib = $GIVEN_HISTORY_MIB" >>"$pages/jupyter_server_config.py"
+    printf %s '{"ServerApp":{"jpserver_extensions":{"atelier_history.extension":true}}}' >"$pages/jupyter_server_config.d/atelier-history.json"
     if [ -n "$GIVEN_KEEPS_OUTPUT" ]; then write_output_keeper; fi
   fi
   export JUPYTER_CONFIG_PATH="$pages${JUPYTER_CONFIG_PATH:+:$JUPYTER_CONFIG_PATH}"
@@ -24,7 +27,6 @@ write_pages() {
 
 # Adds the extensions of the server and of its pages that keep the output of cells.
 write_output_keeper() {
-  cat "$ATELIER_RUNTIME/ides/jupyter/kept-output/jupyter_server_config.py" >>"$pages/jupyter_server_config.py"
   printf %s '{"ServerApp":{"jpserver_extensions":{"atelier_output.keeper":true}}}' >"$pages/jupyter_server_config.d/atelier-output.json"
   write_extension atelier-output 'Shows the output that arrived while the page was closed' \
     "$ATELIER_RUNTIME/ides/jupyter/kept-output/extension.js" ''

@@ -68,7 +68,9 @@ let lostAt
 
 async function lookAtSession() {
   const session = await ask('GET', `/sessions/${SESSION}`).catch((error) => ({ error }))
-  const [text, options] = stateMessage(session) ?? []
+  await showKill(session)
+  const larger = hasEnded(session) ? await largerProfile(session) : undefined
+  const [text, options] = stateMessage(session, larger) ?? []
   if (text === undefined) hide('state')
   else show('state', text, options)
   const loss = untoldLoss(session)
@@ -83,7 +85,7 @@ async function lookAtSession() {
 }
 
 /** Returns the text and the options of the message about a session that the page cannot use now. */
-function stateMessage({ error, state, reason, willResume, ...outlook }) {
+function stateMessage({ error, state, reason, willResume, ...outlook }, larger) {
   if (error?.code === 'SESSION_NOT_FOUND') {
     return [
       'This session was removed. Copy any unsaved text from this page.',
@@ -98,7 +100,11 @@ function stateMessage({ error, state, reason, willResume, ...outlook }) {
   if (hasEnded({ state })) {
     const what = state === 'Lost' ? '' : 'This session has ended.'
     const text = `${what} ${reason ?? ''}`.trim()
-    return [text, { severity: 'critical', actions: { 'Start again': startAgain } }]
+    const actions = {
+      'Start again': () => startAgain(),
+      ...(larger && { [larger.label]: () => startAgain(larger.name) }),
+    }
+    return [text, { severity: 'critical', actions }]
   }
   if (state === 'Stopping') return [reason ?? 'This session is stopping.', { severity: 'warning' }]
   if (state === 'Starting') return [`This session is starting again. ${waitText(outlook)}`.trim()]
@@ -106,8 +112,25 @@ function stateMessage({ error, state, reason, willResume, ...outlook }) {
   return ['The connection to this session is interrupted. Reconnecting…', { severity: 'warning' }]
 }
 
-async function startAgain() {
-  await ask('POST', `/sessions/${SESSION}/restart`)
+async function showKill(session) {
+  const message = untoldKill(session)
+  if (message === undefined) return
+  const larger = await largerProfile(session)
+  const close = () => hide('memory')
+  const restart = async () => {
+    close()
+    await startAgain(larger.name)
+    // RStudio does not reconnect after R has ended unexpectedly.
+    if (shown.has('crash')) location.reload()
+  }
+  const offer = () =>
+    show('memory', larger.question, { actions: { [larger.label]: restart, Cancel: close } })
+  const actions = { ...(larger && { [MORE_MEMORY]: offer }), Close: close }
+  show('memory', message, { severity: 'critical', actions })
+}
+
+async function startAgain(profile) {
+  await (profile ? restartWith(profile) : ask('POST', `/sessions/${SESSION}/restart`))
   connection.attempts = 0
   // If the start fails, the message about the state says why.
   await untilRunning(() => void lookAtSession()).catch(() => undefined)
@@ -146,16 +169,12 @@ async function showLost() {
   show('lost', text, { severity: 'warning', actions: { Close: close } })
 }
 
-/** Says once why R has ended unexpectedly, and what the next R restores. */
+/** Says once that R has ended unexpectedly, and what the next R restores. */
 async function showCrash() {
   const { crash } = (await frontStatus()) ?? {}
   const key = `atelier-crash-${SESSION}`
   if (!crash || localStorage.getItem(key) === String(crash.at)) return
-  const { limits } = await ask('GET', `/sessions/${SESSION}`).catch(() => ({}))
-  const why = limits?.memoryBytes
-    ? `the session reached its memory limit of ${memoryText(limits.memoryBytes)}`
-    : 'the server ran out of memory'
-  const end = crash.isKilled ? `R was killed, probably because ${why}.` : 'R has crashed.'
+  const end = crash.isKilled ? 'R was killed.' : 'R has crashed.'
   const next = crash.restoresFrom
     ? `It continues with the workspace of ${new Date(crash.restoresFrom).toLocaleString()}.`
     : 'Its variables are lost.'
@@ -192,6 +211,7 @@ function start() {
   const look = () => void Promise.allSettled([lookAtSession(), showNotices(), showCrash()])
   look()
   setInterval(look, LOOK_MS)
+  setInterval(() => document.hidden || void lookAtSession(), MEMORY_LOOK_MS)
   void showLost()
   connection.addEventListener('refusal', ({ detail: { url, message } }) => {
     // The front learns how R has ended a moment after its connections close.

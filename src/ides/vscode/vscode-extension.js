@@ -11,6 +11,8 @@ let storage
 /** When the run began to which this window is connected. */
 let run
 let isWaiting = false
+/** The entry of the status bar with the session's memory. */
+let gauge
 
 exports.activate = ({ subscriptions, globalState }) => {
   storage = globalState
@@ -20,10 +22,18 @@ exports.activate = ({ subscriptions, globalState }) => {
   way.tooltip = 'Open your sessions'
   way.command = 'atelier.home'
   way.show()
+  gauge = window.createStatusBarItem('atelier.memory', StatusBarAlignment.Left, 999)
+  gauge.name = 'Memory of the session'
+  gauge.show()
   const timer = setInterval(look, LOOK_MS)
+  const memoryTimer = setInterval(() => {
+    if (window.state.focused) void lookAtSession().catch(() => (gauge.text = ''))
+  }, MEMORY_LOOK_MS)
   look()
   subscriptions.push(
     way,
+    gauge,
+    { dispose: () => clearInterval(memoryTimer) },
     ...keepDrafts(),
     { dispose: () => clearInterval(timer) },
     commands.registerCommand('atelier.home', () =>
@@ -44,6 +54,7 @@ async function lookAtSession() {
   const session = await ask('GET', `/sessions/${SESSION}`)
   const { stateAt, startedAt, reason, willResume, resumed } = session
   run ??= startedAt
+  gauge.text = memoryUse(session)
   if (isWaiting) return
   if (willResume || (resumed && startedAt !== run)) return reloadWhenRunning()
   if (resumed && storage.get(SESSION) !== startedAt) {
@@ -56,17 +67,34 @@ async function lookAtSession() {
       session.state === 'Lost'
         ? reason
         : `This session has ended. ${reason ?? ''} Start it again to continue.`
-    if ((await window.showErrorMessage(message, START_AGAIN)) === START_AGAIN) {
-      await reloadWhenRunning(() => ask('POST', `/sessions/${SESSION}/restart`))
+    const larger = await largerProfile(session)
+    const starts = {
+      [START_AGAIN]: () => ask('POST', `/sessions/${SESSION}/restart`),
+      ...(larger && { [larger.label]: () => restartWith(larger.name) }),
     }
-    return
+    const start = starts[await window.showErrorMessage(message, ...Object.keys(starts))]
+    return start && reloadWhenRunning(start)
   }
+  void showKill(session)
   const warning = sessionWarning(session)
   if (warning === undefined || isTold(warning.message)) return
   const actions = actionsOf(warning, look)
   const text = `${warning.message} ${warning.detail ?? ''}`.trim()
   const chosen = await window.showWarningMessage(text, ...Object.keys(actions))
   await actions[chosen]?.().catch((error) => window.showErrorMessage(error.message))
+}
+
+async function showKill(session) {
+  const getItem = (key) => storage.get(key)
+  const message = untoldKill(session, {
+    getItem,
+    setItem: (key, mark) => storage.update(key, mark),
+  })
+  if (message === undefined) return
+  const larger = await largerProfile(session)
+  if (!(await window.showErrorMessage(message, ...(larger ? [MORE_MEMORY] : [])))) return
+  if (await window.showWarningMessage(larger.question, { modal: true }, larger.label))
+    await reloadWhenRunning(() => restartWith(larger.name))
 }
 
 /** Calls `start` if there is one, waits until the session runs, and loads the window again with its drafts. */

@@ -5,7 +5,10 @@ import type { UsageRecord } from './records.ts'
 export const MAX_SAMPLES = 1000
 
 /** A measurement with its time in ms since 1970. */
-export type Measurement = Pick<JobUsage, 'cpuPercent' | 'cpuSeconds' | 'residentBytes'> & {
+export type Measurement = Pick<
+  JobUsage,
+  'cpuPercent' | 'cpuSeconds' | 'residentBytes' | 'peakBytes'
+> & {
   readonly at: number
 }
 

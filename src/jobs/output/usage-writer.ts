@@ -55,7 +55,11 @@ export class UsageWriter {
 
   /** Processes a measurement, and writes a sample if one is due. Throws the errors of node:fs. */
   async take(measurement: Measurement): Promise<void> {
-    this.#measured = withNext(this.#measured, measurement)
+    // A process remembers its peak, so a new one must be from the time since the last measurement.
+    const { peakBytes = 0, residentBytes } = measurement
+    const isNewPeak = peakBytes > Math.max(residentBytes, this.totals.peakMemoryBytes ?? 0)
+    const counted = isNewPeak ? { ...measurement, residentBytes: peakBytes } : measurement
+    this.#measured = withNext(this.#measured, counted)
     if (isDue(this.#kept, measurement.at)) await this.flush()
   }
 

@@ -168,7 +168,8 @@ export class JobSteps {
       : {}
     const told = ended && { reason: endSentence(ended, lastError) }
     // The plugin's own total replaces the last measurement, which is some seconds old.
-    await this.write(job, { ...totals, ...changes, ...told, ...newWarnings(job, warnings) })
+    const figures = { ...totals, ...changes, ...largerPeak(totals, changes) }
+    await this.write(job, { ...figures, ...told, ...newWarnings(job, warnings) })
   }
 
   async #totals(job: WorkbenchJob): Promise<Partial<JobTotals>> {
@@ -233,6 +234,12 @@ export class JobSteps {
       return false
     }
   }
+}
+
+/** A cgroup does not count the shared libraries that another job has loaded first, but the peak of a process does. */
+function largerPeak(sampled: JobChanges, recorded: JobChanges): JobChanges {
+  if (recorded.peakMemoryBytes == null) return {}
+  return { peakMemoryBytes: Math.max(recorded.peakMemoryBytes, sampled.peakMemoryBytes ?? 0) }
 }
 
 /** The totals of a job after it has ended and its output is stored. */

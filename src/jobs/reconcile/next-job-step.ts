@@ -180,6 +180,10 @@ function endChanges(job: WorkbenchJob, seen: Job): JobChanges {
     exitCode: seen.exitCode,
     reason: job.desired === 'running' ? endSentence(seen) : job.reason,
     ...(seen.cpuSeconds !== undefined && { cpuSeconds: seen.cpuSeconds }),
+    ...(seen.peakMemoryBytes !== undefined && {
+      peakMemoryBytes: seen.peakMemoryBytes,
+      isPeakExact: true,
+    }),
   }
 }
 

@@ -1,7 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import { readText } from '../../system/files/file-access.ts'
 import type { JobPort, JobUsage } from '../service/job.ts'
+import { cgroupsOfJob, readMemoryKills } from '../plugins/kit/cgroup-memory.ts'
 import {
-  countTerminalPrograms,
   cpuPercent,
   cpuSeconds,
   type Leader,
@@ -13,6 +14,7 @@ import {
   type UsageSample,
 } from '../plugins/kit/processes.ts'
 import { servedPorts } from '../plugins/kit/served-ports.ts'
+import { measureTerminals } from '../plugins/kit/terminal-programs.ts'
 
 /** Reading all of /proc is slow, and the usage of a shorter time says little, in ms. */
 const USAGE_APART_MS = 1_000
@@ -57,7 +59,9 @@ export class SessionProcesses {
       cpuSeconds: sample.cpuSeconds,
       residentBytes: bytes('residentBytes'),
       virtualBytes: bytes('virtualBytes'),
-      terminalPrograms: countTerminalPrograms(processes),
+      peakBytes: memory.reduce((largest, { peakBytes }) => Math.max(largest, peakBytes), 0),
+      memoryKills: readMemoryKills(cgroupsOfJob(readText('/proc/self/cgroup') ?? '')),
+      ...measureTerminals(processes),
     }
     this.#sample = sample
     return this.#usage

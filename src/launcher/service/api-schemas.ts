@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { type Job, JOB_STATUSES, type JobNetwork, type JobOutput, type JobUsage } from './job.ts'
+import { usageDetails } from './job-schemas.ts'
 import type { SignInStep } from './launcher.ts'
 import type { LauncherStatus } from './launcher-status.ts'
 
@@ -39,6 +40,7 @@ export const jobUsage = z.object({
   virtualBytes: z.number().default(0),
   terminalPrograms: z.number().nullable().default(null),
   gpuPercent: z.number().nullish(),
+  ...usageDetails,
 }) satisfies z.ZodType<JobUsage>
 
 /** The response to a step of a sign-in that has not failed. */

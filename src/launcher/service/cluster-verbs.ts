@@ -202,5 +202,8 @@ function toUsage(id: string, response: UsageResponse): JobUsage {
     virtualBytes: Math.round(response.virtualMemory * 1024 * 1024),
     terminalPrograms: response.terminalPrograms ?? null,
     ...(response.gpuPercent !== undefined && { gpuPercent: response.gpuPercent }),
+    ...(response.peakBytes !== undefined && { peakBytes: response.peakBytes }),
+    ...(response.memoryKills && { memoryKills: response.memoryKills }),
+    ...(response.workingPrograms && { workingPrograms: response.workingPrograms }),
   }
 }

@@ -1,6 +1,13 @@
 import { z } from 'zod'
 import { jobTask, MAX_TASKS } from '../job-array.ts'
-import { type Job, JOB_STATUSES, type JobPort, milliseconds } from './job.ts'
+import {
+  type Job,
+  JOB_STATUSES,
+  type JobPort,
+  MAX_WORKING_PROGRAMS,
+  MEMORY_CAUSES,
+  milliseconds,
+} from './job.ts'
 
 /** Reads a missing value and null as `standard`. */
 const missingAs = <S extends z.ZodType, T>(schema: S, standard: T) =>
@@ -155,6 +162,7 @@ export const reportedJob = z
     clusterJobId: text,
     tasks: z.array(jobTask).max(MAX_TASKS).catch([]),
     cpuSeconds: z.number().min(0).max(1e12).optional().catch(undefined),
+    peakMemoryBytes: z.int().min(0).optional().catch(undefined),
   })
   .transform((reported): Job => {
     const { id, cluster, name, user, status, statusMessage, exitCode, pid, host, tags } = reported
@@ -202,3 +210,16 @@ export const clusterInfo = z.looseObject({
 })
 
 export type ClusterInfo = z.output<typeof clusterInfo>
+
+export const memoryKills = z.object({ count: z.int().positive(), cause: z.enum(MEMORY_CAUSES) })
+
+/** Atelier's extensions of a measurement, which JobUsage describes. An invalid one counts as missing. */
+export const usageDetails = {
+  peakBytes: z.int().min(0).optional().catch(undefined),
+  memoryKills: memoryKills.optional().catch(undefined),
+  workingPrograms: z
+    .array(z.string().regex(/^[\x20-\x7e]{0,64}$/))
+    .max(MAX_WORKING_PROGRAMS)
+    .optional()
+    .catch(undefined),
+}

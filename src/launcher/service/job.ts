@@ -158,6 +158,8 @@ interface JobDetails extends Omit<JobChoices, 'stdin'> {
   readonly tasks?: readonly JobTask[]
   /** Atelier's extension: the processor time of all processes of a job that has ended. */
   readonly cpuSeconds?: number
+  /** Atelier's extension: the peak memory of a job that has ended, if the kernel has recorded it. */
+  readonly peakMemoryBytes?: number
 }
 
 /** A job as the Launcher reports it, always without environment and standard input. */
@@ -242,6 +244,17 @@ export interface JobOutput {
   readonly output: string
 }
 
+/** Which memory was full: that of a job's own limit, or that of the server or of all jobs together. */
+export const MEMORY_CAUSES = ['limit', 'server'] as const
+
+/** How many processes of a job the kernel has killed for lack of memory. */
+export interface MemoryKills {
+  readonly count: number
+  readonly cause: (typeof MEMORY_CAUSES)[number]
+}
+
+export const MAX_WORKING_PROGRAMS = 5
+
 /** The current resource usage of a job: CPU in percent of one core, memory in bytes. */
 export interface JobUsage {
   readonly id: string
@@ -249,8 +262,14 @@ export interface JobUsage {
   readonly cpuSeconds: number
   readonly residentBytes: number
   readonly virtualBytes?: number
-  /** The number of the job's terminals in which a program is running that does not only wait for input; null if unknown. */
+  /** The most memory that one of its current processes has ever held; missing if unknown. */
+  readonly peakBytes?: number | undefined
+  /** Missing unless the kernel is known to have killed one of its processes for lack of memory. */
+  readonly memoryKills?: MemoryKills | undefined
+  /** The number of the job's terminals in which a program other than a shell, editor or pager is running; null if unknown. */
   readonly terminalPrograms: number | null
+  /** The names of these programs, without those that provably wait for the keyboard; missing if unknown. */
+  readonly workingPrograms?: readonly string[] | undefined
   /** How busy its GPUs are, in percent of one; null if unknown. Missing unless its plugin has assigned GPUs to it. */
   readonly gpuPercent?: number | null | undefined
 }

@@ -1,5 +1,14 @@
 import { z } from 'zod'
-import { amount, clusterInfo, flag, jobPort, list, reportedJob, text } from './job-schemas.ts'
+import {
+  amount,
+  clusterInfo,
+  flag,
+  jobPort,
+  list,
+  reportedJob,
+  text,
+  usageDetails,
+} from './job-schemas.ts'
 import { JOB_STATUSES } from './job.ts'
 
 /** The supported version of Posit's Launcher Plugin API. Plugins must have the same `major`. */
@@ -115,6 +124,7 @@ export const RESPONSES = {
     virtualMemory: amount,
     /** Atelier's extension: the number of terminals with a running program. */
     terminalPrograms: z.int().min(0).nullish(),
+    ...usageDetails,
     /** Atelier's extension; see JobUsage. */
     gpuPercent: z.number().min(0).max(1e6).nullish().catch(null),
     complete: flag,

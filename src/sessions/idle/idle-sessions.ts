@@ -2,11 +2,12 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Log } from '../../log.ts'
 import type { Task } from '../../system/task.ts'
 import type { Activity } from './activity.ts'
+import { type BusyCause, describeCause, keptActive } from './busy-cause.ts'
 import type { IdleWatch, StopCause } from './idle-watch.ts'
 import type { IdleLimits } from '../limits.ts'
 import type { SessionCache } from '../session-cache.ts'
 import type { SessionJobs } from '../session-jobs.ts'
-import type { SessionStore } from '../session-store.ts'
+import type { SessionChanges, SessionStore } from '../session-store.ts'
 import type { Session } from '../session.ts'
 import type { Usage } from '../usage.ts'
 
@@ -34,22 +35,25 @@ export class BusySigns {
   }
 
   /**
-   * True if any sign says busy, false if all say idle, undefined if a sign is missing. `window` is
+   * Returns the most telling sign that says busy, false if all say idle, undefined if a sign is missing. `window` is
    * in ms, at most one minute.
    */
-  async isBusy(
+  async findCause(
     session: Session,
     window: number,
     signal: AbortSignal,
-  ): Promise<boolean | undefined> {
+  ): Promise<BusyCause | false | undefined> {
     const load = this.#deps.usage.load(session, Math.min(window, WINDOW_MS))
-    if (load !== undefined) {
-      if (load.cpuPercent >= COMPUTING_PERCENT || (load.terminalPrograms ?? 0) > 0) return true
-      if ((load.gpuPercent ?? 0) >= GPU_PERCENT) return true
-    }
-    if (session.location === null) return undefined
-    const own = await this.#deps.jobs.isBusy(session, session.location, signal)
-    if (own === true) return true
+    const programs = load?.workingPrograms
+    // Other plugins, and agents of releases up to 0.4.0, only count programs.
+    if ((programs?.length ?? load?.terminalPrograms ?? 0) > 0)
+      return { sign: 'terminal', programs: programs ?? [] }
+    const { location } = session
+    const own =
+      location === null ? undefined : await this.#deps.jobs.isBusy(session, location, signal)
+    if (own === true) return { sign: 'ide', programs: [] }
+    if ((load?.gpuPercent ?? 0) >= GPU_PERCENT) return { sign: 'gpu', programs: [] }
+    if ((load?.cpuPercent ?? 0) >= COMPUTING_PERCENT) return { sign: 'processor', programs: [] }
     return load === undefined || load.gpuPercent === null ? undefined : own
   }
 }
@@ -118,23 +122,49 @@ export class MarkIdle implements Task {
 
   async #mark(session: Session, signal: AbortSignal): Promise<void> {
     if (session.state !== 'Active' && session.state !== 'Idle') return
-    this.#deps.watch.saw(session.id, await this.#isBusy(session, signal))
+    const cause = await this.#findCause(session, signal)
+    this.#deps.watch.saw(session.id, cause && true)
     if (signal.aborted) return
     const { state } = this.#deps.watch.outlook(session)
-    if (state === session.state) return
-    const changed = await this.#deps.store.update(session.id, session.version, { state })
+    const lastUsedAt = this.#deps.activity.lastUsed(session)
+    const changes = {
+      ...(state !== session.state && { state }),
+      ...causeChanges({ ...session, lastUsedAt }, state === 'Idle' ? null : cause, Date.now()),
+    }
+    if (Object.keys(changes).length === 0) return
+    const changed = await this.#deps.store.update(session.id, session.version, changes)
     if (changed !== undefined) this.#deps.sessionCache.apply([changed])
   }
 
   // Skip the check for sessions in use, because the result would make no difference.
-  async #isBusy(session: Session, signal: AbortSignal): Promise<boolean | undefined> {
+  async #findCause(session: Session, signal: AbortSignal): ReturnType<BusySigns['findCause']> {
     const unused = Date.now() - this.#deps.activity.lastUsed(session).getTime()
     // The shorter of the two times after which an unused session changes its state.
     const { idleAfter, stopIdleAfter } = this.#deps.watch.limitsOf(session.user)
     const patience = stopIdleAfter === 0 ? idleAfter : Math.min(idleAfter, stopIdleAfter)
     if (unused < patience / 2) return false
-    return this.#deps.signs.isBusy(session, patience, signal)
+    return this.#deps.signs.findCause(session, patience, signal)
   }
+}
+
+/** A cause stays until the session is Idle, because work with short pauses also keeps it active. Null removes it. */
+function causeChanges(
+  session: Session,
+  cause: BusyCause | false | null | undefined,
+  now: number,
+): SessionChanges {
+  if (cause === null) return session.activeCause ? { activeCause: null } : {}
+  const known = keptActive(session)
+  if (!cause || (known && describeCause(known) === describeCause(cause))) return {}
+  const isSameWork = known?.sign === cause.sign && isContinued(known.programs, cause.programs)
+  return {
+    activeCause: { ...cause, since: isSameWork ? known.since : new Date(now).toISOString() },
+  }
+}
+
+/** A program such as make starts others all the time. */
+function isContinued(before: readonly string[], now: readonly string[]): boolean {
+  return now.some((name) => before.includes(name))
 }
 
 const UNITS = [
@@ -210,10 +240,10 @@ export class StopIdle implements Task {
       // In the meantime the session may have become busy, or another node may have recorded its use
       // or its owner's wish to keep it.
       const { stopIdleAfter } = this.#deps.watch.limitsOf(session.user)
-      const isBusy = await this.#deps.signs.isBusy(session, stopIdleAfter, signal)
+      const cause = await this.#deps.signs.findCause(session, stopIdleAfter, signal)
       const [row] = await this.#deps.store.some([session.id])
       if (signal.aborted) return
-      this.#deps.watch.saw(session.id, isBusy)
+      this.#deps.watch.saw(session.id, cause && true)
       if (row !== undefined) await this.#stop(row)
     }
   }

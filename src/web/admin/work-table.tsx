@@ -3,6 +3,7 @@ import type { RunningJson } from '../../api/admin/dashboard-json.ts'
 import { JOB_STATES } from '../../jobs/workbench-job.ts'
 import { SESSION_STATES } from '../../sessions/session.ts'
 import { formatBytes, formatPercent } from '../format/format-usage.ts'
+import { KeptActiveNote } from '../home/kept-active.tsx'
 import { StateSign } from '../home/state-sign.tsx'
 import { JobSign } from '../jobs/job-sign.tsx'
 import { Ago } from '../shell/ago.tsx'
@@ -52,6 +53,7 @@ function WorkRow({ work, now }: { work: RunningJson; now: number }): ReactNode {
       <Cell label="User">{user}</Cell>
       <Cell label="State">
         <WorkSign work={work} />
+        <KeptActiveNote cause={work.keptActive} now={now} />
       </Cell>
       <Cell label="Node" className={styles['node']}>
         {node}

@@ -40,3 +40,8 @@ function inUnit(bytes: number): { readonly value: string; readonly unit: string 
   const digits = unit > 0 && value < 9.95 ? 1 : 0
   return { value: value.toFixed(digits), unit: UNITS[unit] ?? '' }
 }
+
+/** Formats peak memory. Samples can miss a short peak, so such a figure is labelled. */
+export function formatPeak(bytes: number, isExact = false): string {
+  return `${formatBytes(bytes)}${isExact ? '' : ' (sampled)'}`
+}

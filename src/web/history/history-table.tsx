@@ -4,7 +4,7 @@ import { Link } from 'wouter'
 import type { HistoryJson } from '../../api/admin/history-json.ts'
 import { formatExactly, formatMoment } from '../format/format-moment.ts'
 import { formatElapsed } from '../format/format-time.ts'
-import { formatBytes } from '../format/format-usage.ts'
+import { formatPeak } from '../format/format-usage.ts'
 import { StateSign } from '../home/state-sign.tsx'
 import { ideTitle } from '../ides/ide-title.ts'
 import { KIND_LOOKS } from '../jobs/job-kinds.ts'
@@ -86,7 +86,7 @@ function HistoryRow({
         {cpuSeconds === null ? <Unknown /> : formatElapsed(cpuSeconds * 1000)}
       </Cell>
       <Cell label="Peak memory" className={styles['number']}>
-        {peakMemoryBytes === null ? <Unknown /> : formatBytes(peakMemoryBytes)}
+        {peakMemoryBytes === null ? <Unknown /> : formatPeak(peakMemoryBytes, entry.isPeakExact)}
       </Cell>
       <Cell label="Node" className={styles['node']}>
         {node}

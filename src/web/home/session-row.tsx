@@ -1,6 +1,7 @@
 import { Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { programTitle } from '../../ides/environments/used-programs.ts'
+import { keptActive } from '../../sessions/idle/busy-cause.ts'
 import { isFinal } from '../../sessions/session.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { formatBytesOf, formatPercentOf } from '../format/format-usage.ts'
@@ -15,6 +16,7 @@ import { FigureCell, Unknown } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
 import { FinePrint } from '../shell/texts.ts'
 import { UsageBar } from '../shell/usage-bar.tsx'
+import { KeptActiveNote } from './kept-active.tsx'
 import { nodeNotice } from './node-notice.ts'
 import { RowCheckbox } from '../list/row-checkbox.tsx'
 import { SessionActions } from './session-actions.tsx'
@@ -85,6 +87,7 @@ export function SessionRow({
       <td role="cell" className={styles['state']}>
         <StateSign state={session.suspended ? 'Suspended' : session.state} />
         <Reason session={session} now={now} />
+        <KeptActiveNote cause={keptActiveOf(session)} now={now} />
         <TimeLimit work={session} now={now} />
         <SessionMaintenance session={session} now={now} />
         <StopCountdown session={session} now={now} />
@@ -118,6 +121,11 @@ export function SessionRow({
       </td>
     </tr>
   )
+}
+
+/** The time of the last use arrives without a new version of the session. */
+function keptActiveOf({ state, keptActive: activeCause, lastUsedAt }: SessionView) {
+  return keptActive({ state, activeCause, lastUsedAt: new Date(lastUsedAt) })
 }
 
 function Reason({ session, now }: { session: SessionView; now: number }): ReactNode {

@@ -33,13 +33,6 @@ export function describeJobState(
   }
 }
 
-/** Like `describeJobState`, without the exit code that the sign of a finished job shows beside it. */
-export function describeJobStateInRow(job: JobView, now: number): string | null {
-  const reason = describeJobState(job, now)
-  if (job.state !== 'Finished' || job.desired !== 'running') return reason
-  return reason?.replace(/^It ended with exit code \d+(: |\.$)/, '') || null
-}
-
 /** Returns the path of the file or the name of the command that a job runs. */
 export function whatOf({ script, command }: Pick<JobView, 'script' | 'command'>): string {
   return script ?? command ?? ''

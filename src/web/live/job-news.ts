@@ -1,3 +1,4 @@
+import { jobOutcome } from '../../jobs/job-outcome.ts'
 import { isFinalJob } from '../../jobs/workbench-job.ts'
 import type { JobView } from '../api/job-view.ts'
 import { formatElapsed } from '../format/format-time.ts'
@@ -33,8 +34,9 @@ export function detectJobNews(
     if (now.desired !== 'running') return null
     const ran = ranMs(now, Date.parse(now.endedAt ?? now.stateAt))
     const took = ran === null ? '' : `It ran for ${formatElapsed(ran)}.`
-    const isGood = now.state === 'Finished' && (now.exitCode ?? 0) === 0
-    const title = isGood ? `${name} has finished` : `${name} ${VERBS[now.state] ?? 'has ended'}`
+    const outcome = jobOutcome(now)
+    const isGood = outcome === 'Finished'
+    const title = `${name} ${VERBS[outcome] ?? 'has ended'}`
     return { title, body: [now.reason, took].filter(Boolean).join(' '), url, isGood }
   }
   if (now.state === 'Lost') {
@@ -47,7 +49,8 @@ export function detectJobNews(
   return null
 }
 
-const VERBS: Readonly<Partial<Record<JobView['state'], string>>> = {
+const VERBS: Readonly<Record<string, string>> = {
+  Finished: 'has finished',
   Failed: 'failed',
   Killed: 'was killed',
   Canceled: 'was canceled',

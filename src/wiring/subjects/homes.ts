@@ -1,5 +1,6 @@
 import type { Api } from '../../api/api.ts'
 import { FileServers } from '../../api/files/file-servers.ts'
+import { fileVersionRoutes } from '../../api/files/file-versions.ts'
 import { fileRoutes } from '../../api/files/files.ts'
 import { LocalFileServers } from '../../api/files/local-file-servers.ts'
 import { runInHelper } from '../../api/files/run-in-helper.ts'
@@ -51,6 +52,7 @@ export function wireHomes(opened: OpenedNode, deps: HomesDeps) {
     usesHelpers,
     routes(api: Api) {
       fileRoutes(api, { fileServers, audit, clientOf })
+      fileVersionRoutes(api, { fileServers, historyMib: opened.live.config.ides.history_mib })
       transferRoutes(api, { fileServers, audit, clientOf })
     },
     tasks,

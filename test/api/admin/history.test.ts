@@ -26,6 +26,7 @@ const entry: HistoryEntry = {
   exitCode: null,
   cpuSeconds: 12.5,
   peakMemoryBytes: 2 ** 30,
+  isPeakExact: false,
 }
 
 t.test('the CSV export quotes cells correctly and escapes formulas', (t) => {

@@ -95,6 +95,7 @@ t.test('stores every kind and state, and updates every changeable column', async
     endedAt: new Date(3),
     cpuSeconds: 1.25,
     peakMemoryBytes: 2 ** 41,
+    isPeakExact: true,
     outputBytes: 2 ** 42,
     outputRemovedAt: new Date(4),
   }

@@ -129,6 +129,7 @@ t.test('an update changes only the given columns', async (t) => {
   const changes: Required<SessionChanges> = {
     name: 'Named',
     serverFailures: 2,
+    activeCause: { sign: 'terminal', programs: ['sleep'], since: '2026-11-24T17:00:00.000Z' },
     clusterJobId: '4711',
     programs: [{ language: 'python', version: '3.12.1', path: '/env/bin/python3' }],
     desired: 'stopped',

@@ -296,6 +296,14 @@ async function fileValues(owner: Person): Promise<Values> {
     folder,
     upload: 'abcdefgh',
     newFile,
+    newVersionedFile: () => {
+      const path = newFile()
+      const top = join(home, '.local/share/atelier')
+      mkdirSync(join(top, 'jupyter/history', path), { recursive: true })
+      writeFileSync(join(top, 'jupyter/history', path, '1700000000000'), `${SECRET}\nremoved line`)
+      execFileSync('chown', ['-R', `${uid}:${gid}`, top])
+      return path
+    },
     newRemovedFile: () => remove(newFile()),
   }
 }

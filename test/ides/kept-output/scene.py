@@ -29,8 +29,10 @@ class Server:
         self.kernel = mock.Mock(kernel_name="python3", shutting_down=False)
         self.contents = FileContentsManager(root_dir=str(folder))
         self.contents.notary = nbformat.sign.NotebookNotary(secret=b"key", store_factory=nbformat.sign.MemorySignatureStore)
+        self.make_room = mock.Mock()
+        web_app = SimpleNamespace(settings={"atelier_make_room": self.make_room})
         with mock.patch.object(keeper.ioloop, "PeriodicCallback") as timer:
-            self.keeper = keeper.Keeper(SimpleNamespace(contents_manager=self.contents, kernel_manager=Kernels(kernel=self.kernel), log=log))
+            self.keeper = keeper.Keeper(SimpleNamespace(contents_manager=self.contents, kernel_manager=Kernels(kernel=self.kernel), web_app=web_app, log=log))
         self.tick = timer.call_args[0][0]
         self.contents.save = self.keeper.remembering_marks(self.contents.save)
         self.contents.register_post_save_hook(self.keeper.after_save)

@@ -130,6 +130,7 @@ class Writing(Scene):
         with self.full(self.home):
             self.end()
         self.log.error.assert_called_once()
+        self.server.make_room.assert_called_once()
         self.log.reset_mock()
         self.assertIn("cannot be saved (No space left)", self.page.ask()["notice"])
         self.wait(29)

@@ -56,3 +56,15 @@ t.test('a job without measurements has no usage', async (t) => {
     t.strictSame(await readUsage(files), [])
   })
 })
+
+t.test('the peak of a process between two measurements counts once', async (t) => {
+  await withFiles(async (files) => {
+    const writer = await UsageWriter.open(files)
+    for (const at of [0, 5000]) await writer.take({ ...measured(at, 0), peakBytes: 5e8 })
+    t.strictSame(
+      (await readUsage(files)).map(({ memoryBytes }) => memoryBytes),
+      [5e8, 1e6],
+    )
+    t.equal(writer.totals.peakMemoryBytes, 5e8)
+  })
+})

@@ -118,7 +118,7 @@ t.test('jobs: a row names the exit code once', async (t) => {
   const row = page.getByRole('row', { name: 'model.R' })
   await topOf(row)
   t.strictSame((await row.innerText()).match(/exit code 3|not found/gi), [
-    'Exit code 3',
+    'exit code 3',
     'not found',
   ])
 })

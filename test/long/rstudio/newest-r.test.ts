@@ -170,11 +170,8 @@ t.test(`RStudio works with R ${NEWEST_R}`, async (t) => {
       await rstudio.value('large <- runif(88e6); 1')
       await rstudio.message(/This session uses over \d0 % of its 1 GiB of memory/).waitFor()
       await rstudio.enter('larger <- lapply(1:100, function(each) runif(1e7))')
-      await rstudio
-        .message(
-          /R was killed, probably because .* memory limit of 1 GiB\. It continues with the workspace of /,
-        )
-        .waitFor()
+      await rstudio.message(/R was killed\. It continues with the workspace of /).waitFor()
+      await rstudio.message(/ran out of memory\. It reached its limit of 1 GiB/).waitFor()
       await screenshot(page, 'rstudio-killed')
       await Promise.all([
         page.waitForEvent('load'),

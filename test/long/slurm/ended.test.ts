@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { execa } from 'execa'
 import t, { type Test } from 'tap'
@@ -84,7 +84,22 @@ t.test('a job on Slurm that was ended is no success', async (t) => {
   await update('NodeName=n3', 'State=RESUME').catch(() => undefined)
   const isForgotten = async () => (await slurm.run('squeue', '-h', '-tall')).stdout === ''
   await checkEndings(t, site, ways, site.outage(isForgotten))
-  if (HAS_CGROUPS) await countsEndedWorkers(t, site)
+  if (HAS_CGROUPS) {
+    await countsEndedWorkers(t, site)
+    const job = await runScript(site, 'peak.sh', `/usr/bin/python3 -c "b'1' * (200 << 20)"`)
+    t.match(job, { isPeakExact: true })
+    t.ok(Number(job.peakMemoryBytes) >= 200 * 2 ** 20, 'a short peak counts')
+  }
+
+  await t.test('a killed job leaves no credentials in the home', async (t) => {
+    // A job on several nodes keeps them in this folder.
+    const script = `mkdir "$ATELIER_CREDENTIAL_LINK" && echo "$ATELIER_CREDENTIAL_LINK" >~/folder
+      scancel --full --signal=KILL $SLURM_JOB_ID; sleep 1000`
+    const { script: path, state } = await runScript(site, 'killed.sh', script)
+    t.equal(state, 'Killed')
+    const folder = readFileSync(join(dirname(path ?? ''), 'folder'), 'utf8').trim()
+    await until(() => !existsSync(folder))
+  })
 
   await t.test('the reason of a requeued job names the error of its last round', async (t) => {
     const script = `#SBATCH --requeue -o rounds.out

@@ -66,6 +66,7 @@ export function toJob(row: JobRow): WorkbenchJob {
     endedAt: row.ended_at,
     cpuSeconds: row.cpu_seconds,
     peakMemoryBytes: toNumber(row.peak_memory_bytes),
+    ...(row.is_peak_exact && { isPeakExact: true }),
     outputBytes: toNumber(row.output_bytes),
     outputRemovedAt: row.output_removed_at,
   }
@@ -91,6 +92,7 @@ const COLUMNS = {
   endedAt: 'ended_at',
   cpuSeconds: 'cpu_seconds',
   peakMemoryBytes: 'peak_memory_bytes',
+  isPeakExact: 'is_peak_exact',
   outputBytes: 'output_bytes',
   outputRemovedAt: 'output_removed_at',
 } as const satisfies Record<keyof JobChanges, keyof JobRow>

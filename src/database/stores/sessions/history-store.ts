@@ -18,15 +18,15 @@ type EntryRow = HistoryEntry & { readonly micros: string }
 
 const ENTRY = `kind, id, run, user_name as user, name, ide, job_kind as "jobKind", node, profile, created_at as "createdAt",
   started_at as "startedAt", ended_at as "endedAt", state, reason, exit_code as "exitCode", cpu_seconds as "cpuSeconds",
-  peak_memory_bytes as "peakMemoryBytes", micros`
+  peak_memory_bytes as "peakMemoryBytes", is_peak_exact as "isPeakExact", micros`
 
 const MICROS = '(extract(epoch from ended_at) * 1000000)::bigint as micros'
 const SESSIONS = `select 'session' as kind, session as id, id as run, user_name, name, ide, null as job_kind, node, profile,
   created_at, active_at as started_at, ended_at, ${MICROS}, state, reason, null::integer as exit_code, cpu_seconds,
-  peak_memory_bytes::float8 from atelier.session_history`
+  peak_memory_bytes::float8, false as is_peak_exact from atelier.session_history`
 const JOBS = `select 'job' as kind, id, id as run, user_name, name, null as ide, kind as job_kind, node, profile,
   created_at, started_at, ended_at, ${MICROS}, ${JOB_END_STATE} as state, reason, exit_code, cpu_seconds,
-  peak_memory_bytes::float8 from atelier.jobs`
+  peak_memory_bytes::float8, coalesce(is_peak_exact, false) as is_peak_exact from atelier.jobs`
 /** Leaves out the short sessions that `atelier doctor` starts as the user. */
 const NOT_OF_DOCTOR = `(name is distinct from '${DOCTOR_SESSION}' or ended_at - created_at > interval '5 minutes')`
 const LATEST = 'order by ended_at desc, run desc'

@@ -28,12 +28,12 @@ export class PostgresRunningWorkStore extends PostgresStore implements RunningWo
     const of = <K extends keyof MeasuredUse>(key: K) => uses.map((use) => use[key])
     await this.database.query(
       `with reported as (
-         select * from unnest($1::text[], $2::text[], $3::integer[], $4::float8[], $5::float8[], $6::float8[], $7::float8[])
-           as reported (kind, id, epoch, cpu_percent, memory_bytes, cpu_seconds, gpu_percent)
+         select * from unnest($1::text[], $2::text[], $3::integer[], $4::float8[], $5::float8[], $6::float8[], $7::float8[], $8::float8[])
+           as reported (kind, id, epoch, cpu_percent, memory_bytes, cpu_seconds, gpu_percent, peak_bytes)
          order by kind, id, epoch),
        noted as (
          insert into atelier.usage as known (kind, id, epoch, cpu_percent, memory_bytes, cpu_seconds, peak_memory_bytes, gpu_percent)
-         select kind, id, epoch, cpu_percent, memory_bytes, cpu_seconds, memory_bytes, gpu_percent from reported
+         select kind, id, epoch, cpu_percent, memory_bytes, cpu_seconds, greatest(memory_bytes, peak_bytes), gpu_percent from reported
          on conflict (kind, id, epoch) do update set at = now(), cpu_percent = excluded.cpu_percent,
            memory_bytes = excluded.memory_bytes, cpu_seconds = greatest(known.cpu_seconds, excluded.cpu_seconds),
            memory_byte_seconds = known.memory_byte_seconds + excluded.memory_bytes * ${ELAPSED},
@@ -51,6 +51,7 @@ export class PostgresRunningWorkStore extends PostgresStore implements RunningWo
         of('memoryBytes'),
         of('cpuSeconds'),
         of('gpuPercent'),
+        of('peakBytes'),
       ],
     )
   }
@@ -62,7 +63,7 @@ export class PostgresRunningWorkStore extends PostgresStore implements RunningWo
   }: Parameters<RunningWorkStore['list']>[0]): Promise<readonly RunningWork[]> {
     return this.database.query<RunningWork>(
       `select kind, id, user_name as user, name, what, state, node, created_at as "createdAt", started_at as "startedAt",
-         cpu_percent as "cpuPercent", memory_bytes as "memoryBytes"
+         cpu_percent as "cpuPercent", memory_bytes as "memoryBytes", kept_active as "keptActive"
        from (${UNFINISHED_WORK}) as unfinished
        where ($1::text is null or user_name = $1) and ($3::text[] is null or user_name = any ($3))
        order by created_at desc, id limit $2`,

@@ -55,6 +55,7 @@ export function toSession(row: SessionRow): Session {
     ...(row.failed_start?.epoch === row.epoch - 1 && { failedStart: row.failed_start }),
     sharedApps: row.shared_apps ?? null,
     programs: row.programs ?? null,
+    ...(row.active_cause && { activeCause: row.active_cause }),
   }
 }
 
@@ -81,6 +82,7 @@ const COLUMNS = {
   sharedApps: 'shared_apps',
   programs: 'programs',
   serverFailures: 'server_failures',
+  activeCause: 'active_cause',
 } as const satisfies Record<keyof SessionChanges, keyof SessionRow>
 
 /** Like `toAssignments`, for the changes of a session. */

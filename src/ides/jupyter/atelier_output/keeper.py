@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import atexit
+import os
 
 from jupyter_server.services.contents.fileio import FileManagerMixin
 from jupyter_server.services.kernels.connection.channels import ZMQChannelsWebsocketConnection
@@ -163,6 +164,8 @@ class Keeper:
             write(notebook)
         except Exception as error:
             self._server.log.error("Atelier cannot write the output of %s, and will retry: %r", notebook.path, error)
+            if make_room := self._server.web_app.settings.get("atelier_make_room"):
+                make_room(error, os.path.expanduser("~/.local"))
         finally:
             self._is_writing = False
 

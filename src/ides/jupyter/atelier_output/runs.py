@@ -7,7 +7,7 @@ from .outputs import Outputs, stamp, stream
 
 # A killed session writes nothing more, so each write of a running cell says that it is incomplete.
 UNFINISHED = "\nThis cell was still running when this output was saved.\n"
-DIED = "\nThe kernel died while this cell was running. It may have run out of memory.\n"
+DIED = "\nThe kernel died while this cell was running.\n"
 STOPPED = "\nThe kernel or its session was stopped while this cell was running.\n"
 
 

@@ -65,8 +65,9 @@ export const jobRecord = z.object({
   statusCode: z.string().nullish(),
   /** The name of the image in which a job of the local plugin runs. */
   image: z.string().optional(),
-  /** The processor time of a job that has ended, if a cgroup has counted it. */
+  /** The processor time and the peak memory of a job that has ended, if a cgroup has recorded them. */
   cpuSeconds: z.number().optional(),
+  peakMemoryBytes: z.number().optional(),
   /** When the plugin noticed the last change, in ms since 1970. After an outage, that is long after `lastUpdateTime`. */
   noticedAt: z.number().optional(),
 })

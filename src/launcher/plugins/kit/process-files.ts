@@ -5,6 +5,8 @@ import { systemCode } from '../../../errors.ts'
 /** How long a process that waits in the kernel may delay a read, in ms. Waits for a local disk end sooner. */
 const PATIENCE_MS = 500
 
+const MAX_THREADS = 512
+
 /** The processes whose files could not be read in time. They get no second attempt while they still wait. */
 const stuck = new Set<number>()
 
@@ -38,6 +40,15 @@ export function readLocked(pid: number, file: 'cmdline' | 'environ' | 'stat'): B
   })
   if (signal !== null) stuck.add(pid)
   return status === 0 ? stdout : undefined
+}
+
+/** Returns the system call in which each thread of a process is. Returns undefined like `readLocked`, and for very many threads. */
+export function readSystemCalls(pid: number): readonly string[] | undefined {
+  return readGone(() => {
+    const threads = readdirSync(`/proc/${pid}/task`)
+    if (threads.length > MAX_THREADS || isWaiting(pid)) return undefined
+    return threads.map((thread) => readFileSync(`/proc/${pid}/task/${thread}/syscall`, 'latin1'))
+  })
 }
 
 /** True if a thread of the process is in an uninterruptible wait. Unlike `stat`, `status` needs no lock. */

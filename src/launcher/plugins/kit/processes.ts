@@ -52,11 +52,22 @@ export function parseSocketLink(link: string): string | undefined {
   return /^socket:\[(\d+)\]$/.exec(link)?.[1]
 }
 
+interface ProcessMemory {
+  readonly residentBytes: number
+  readonly virtualBytes: number
+  /** The most resident memory since the start of the program. */
+  readonly peakBytes: number
+}
+
 /** Returns the memory in bytes from /proc/PID/status. Zero for a process that has exited. */
-export function parseMemory(status: string): { residentBytes: number; virtualBytes: number } {
+export function parseMemory(status: string): ProcessMemory {
   const kilobytes = (name: string) =>
     Number(new RegExp(`^${name}:\\s*(\\d+) kB$`, 'm').exec(status)?.[1] ?? 0)
-  return { residentBytes: kilobytes('VmRSS') * 1024, virtualBytes: kilobytes('VmSize') * 1024 }
+  return {
+    residentBytes: kilobytes('VmRSS') * 1024,
+    virtualBytes: kilobytes('VmSize') * 1024,
+    peakBytes: kilobytes('VmHWM') * 1024,
+  }
 }
 
 export interface Process extends ProcStat {
@@ -106,7 +117,7 @@ export function readJobDirectory(pid: number): string | undefined {
 }
 
 /** Returns the memory of a process in bytes, or zero if it has exited. */
-export function readMemory(pid: number): ReturnType<typeof parseMemory> {
+export function readMemory(pid: number): ProcessMemory {
   return parseMemory(readGone(() => readFileSync(`/proc/${pid}/status`, 'utf8')) ?? '')
 }
 
@@ -129,12 +140,16 @@ export function* readDescriptors(pid: number): Generator<string | undefined> {
   }
 }
 
-/** Returns the name of a process, with question marks for characters other than printable ASCII. Empty if it has exited. */
+/** Returns the printable name of a process. Empty if it has exited. */
 function readName(pid: number): string {
   const name = readGone(() => readFileSync(`/proc/${pid}/comm`, 'latin1')) ?? ''
+  return printableName(name.replace(/\n$/, ''))
+}
+
+/** Returns the name of a process with question marks for characters other than printable ASCII. */
+export function printableName(name: string): string {
   // Node 24 names its process after its first thread.
-  if (name === 'MainThread\n') return 'node'
-  return name.replace(/\n$/, '').replace(/[^\x20-\x7e]/g, '?')
+  return name === 'MainThread' ? 'node' : name.replace(/[^\x20-\x7e]/g, '?')
 }
 
 /** Returns what a process runs, and where. The values are empty if it has exited. */
@@ -304,37 +319,6 @@ async function* checks(): AsyncGenerator<number> {
     yield runningTime() - begin
     await delay(step)
   }
-}
-
-/**
- * Programs that only wait for input or for another program: shells, editors, pagers, terminal multiplexers and the
- * servers of SSH. If a shell runs a script, the programs of the script are also in the foreground.
- */
-const WAITING = new Set(
-  (
-    'bash,sh,dash,ash,ksh,zsh,fish,tcsh,csh,su,sudo,login,screen,tmux,tmux: client,' +
-    'vi,vim,vim.basic,nvim,nano,emacs,less,more,most,man,sshd,sshd-session,sftp-server'
-  ).split(','),
-)
-
-type TerminalProcess = Omit<ProcStat, 'startTime' | 'cpuTicks'>
-
-/**
- * Counts the terminals whose foreground program does not only wait for input. A command over SSH counts like one while its
- * connection lasts, because its terminal is on the user's computer.
- */
-export function countTerminalPrograms(processes: readonly TerminalProcess[]): number {
-  const pidsOf = (isWanted: (each: TerminalProcess) => boolean) =>
-    new Set(processes.filter(isWanted).map(({ pid }) => pid))
-  const servers = pidsOf(({ command }) => command === 'sshd' || command === 'sshd-session')
-  const commands = pidsOf(({ parent }) => servers.has(parent))
-  const terminals = processes
-    .filter(({ terminal, group, foreground, session }) =>
-      terminal === 0 ? commands.has(session) : group === foreground,
-    )
-    .filter(({ command, state }) => state !== 'T' && !WAITING.has(command))
-    .map(({ terminal, session }) => terminal || `ssh ${session}`)
-  return new Set(terminals).size
 }
 
 /** The total CPU time of a job at a certain time. */

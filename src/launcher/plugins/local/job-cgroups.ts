@@ -5,8 +5,6 @@ import { cgroupsIn, moveInto, pidsIn, readOr, removeCgroup } from './cgroup-file
 import { type CgroupPaths, OWN_LEAF } from './cgroup-paths.ts'
 import { type Limits, NO_LIMITS } from '../kit/job-record.ts'
 
-/** The share of its memory limit that a cgroup has used when a request for several pages fails. */
-const ALMOST_ALL = 0.99
 /** Longer than a job takes to start. */
 const SETTLED_MS = 10_000
 const MAX_MOVES = 10
@@ -60,20 +58,6 @@ export class JobCgroups {
       this.remove(folders)
       throw error
     }
-  }
-
-  /**
-   * Returns which memory was full when the kernel killed a process in these cgroups: that of their own limit, or that
-   * of the server or of all jobs together. Returns undefined if the kernel killed none.
-   */
-  fullMemory(folders: readonly string[]): 'own' | 'shared' | undefined {
-    const isV1 = this.#paths?.version === 1
-    const events = isV1 ? 'memory.oom_control' : 'memory.events'
-    if (this.#count(folders, events, /^oom_kill (\d+)$/m) === 0) return undefined
-    const atLimit = isV1
-      ? this.#peakShare(folders) >= ALMOST_ALL
-      : this.#count(folders, events, /^oom (\d+)$/m) > 0
-    return atLimit ? 'own' : 'shared'
   }
 
   /** Returns how often the kernel refused a new process in these cgroups because of their limit. */
@@ -139,14 +123,6 @@ export class JobCgroups {
     } catch {
       return []
     }
-  }
-
-  /** Returns the peak memory as a share of the limit, in version 1, where some kernels do not count failures. */
-  #peakShare(folders: readonly string[]): number {
-    const [limit = 0, ...peaks] = ['limit', 'max_usage', 'memsw.max_usage'].map((name) =>
-      this.#count(folders, `memory.${name}_in_bytes`, /^(\d+)$/m),
-    )
-    return Math.max(...peaks) / limit
   }
 
   #count(folders: readonly string[], file: string, count: RegExp): number {

@@ -3,13 +3,13 @@ import type { GpuAssignments } from './gpus/assignments.ts'
 import type { LocalJob } from './job.ts'
 import type { LocalJobs } from './jobs.ts'
 import {
-  countTerminalPrograms,
   cpuPercent,
   cpuSeconds,
   type Process,
   readMemory,
   type UsageSample,
 } from '../kit/processes.ts'
+import { measureTerminals } from '../kit/terminal-programs.ts'
 import type { ReportUsage, UsageMeter } from '../kit/usage-streams.ts'
 
 const MEGABYTE = 1_048_576
@@ -79,7 +79,9 @@ export class JobUsage implements UsageMeter {
       // The cgroup counts pages that several processes share only once.
       residentMemory: together === undefined ? megabytes('residentBytes') : together / MEGABYTE,
       virtualMemory: megabytes('virtualBytes'),
-      terminalPrograms: countTerminalPrograms(processes),
+      peakBytes: memory.reduce((largest, { peakBytes }) => Math.max(largest, peakBytes), 0),
+      memoryKills: job.memoryKills,
+      ...measureTerminals(processes),
       gpuPercent: this.#deps.gpus?.percentOf(id),
     }
   }

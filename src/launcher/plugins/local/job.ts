@@ -13,6 +13,7 @@ import {
   SHUTDOWN_CODE,
   isFinalStatus,
   type JobOperation,
+  type MemoryKills,
   withoutGpus,
 } from '../../service/job.ts'
 import type { Command } from './job-command.ts'
@@ -211,6 +212,10 @@ export class LocalJob {
     return this.#deps.confinement.cpuSeconds
   }
 
+  get memoryKills(): MemoryKills | undefined {
+    return this.#deps.confinement.memoryKills
+  }
+
   /** Deletes the files of a job whose start was prevented. Throws the errors of node:fs. */
   withdraw(): void {
     this.#deps.directory.withdraw()
@@ -311,16 +316,19 @@ export class LocalJob {
     // The next check tries again.
     if (!(await this.#finishOutput())) return
     await this.#trim()
+    // Deleting the job's temporary files would hide how much of the peak was their cache.
+    const { peakMemoryBytes } = this.#deps.confinement
     await this.#deps.cleanUp().catch((error: unknown) => {
       this.#deps.log.warn({ err: error, job: this.#record.id }, 'Cannot clean up after a job')
     })
-    const { cpuSeconds, ranOutOfMemory } = this.#deps.confinement
+    const { cpuSeconds, memoryKills } = this.#deps.confinement
     const statusMessage = this.#atLimit()
     this.#become({
       ...ending,
       ...(statusMessage !== undefined && { statusMessage }),
-      ...(ranOutOfMemory && { statusCode: INTERRUPTED_CODE }),
+      ...(memoryKills && { statusCode: INTERRUPTED_CODE }),
       ...(cpuSeconds !== undefined && { cpuSeconds }),
+      ...(peakMemoryBytes !== undefined && { peakMemoryBytes }),
     })
     this.#deps.confinement.remove()
   }

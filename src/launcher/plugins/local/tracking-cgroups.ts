@@ -8,6 +8,8 @@ import { cgroupsIn, moveInto, pidsIn, readOr, removeCgroup, tryWrite } from './c
 import { MOUNTS, OWN_CGROUPS, type TrackingCgroup, unitCgroupPaths } from './cgroup-paths.ts'
 import { cpuSecondsIn, type JobCgroups } from './job-cgroups.ts'
 import type { JobDirectory } from './job-directory.ts'
+import type { MemoryKills } from '../../service/job.ts'
+import { readMemoryKills, readPeakMemory } from '../kit/cgroup-memory.ts'
 import {
   type JobRecord,
   memoryMessage,
@@ -169,20 +171,22 @@ export class JobConfinement {
 
   /** The processor time of the job, with that of processes that have ended; undefined if it is not measured. */
   get cpuSeconds(): number | undefined {
-    const tracking = this.#trackingFolder
-    return cpuSecondsIn(tracking === undefined ? this.#folders : [...this.#folders, tracking])
+    return cpuSecondsIn(this.#allFolders)
   }
 
-  /** Whether the kernel has killed a process of the job for lack of memory. */
-  get ranOutOfMemory(): boolean {
-    return this.#deps.cgroups.fullMemory(this.#folders) !== undefined
+  get peakMemoryBytes(): number | undefined {
+    return readPeakMemory(this.#allFolders)
+  }
+
+  get memoryKills(): MemoryKills | undefined {
+    return readMemoryKills(this.#allFolders)
   }
 
   /** Returns a message if the kernel enforced a limit of the job or the server, which the exit code does not show. */
   atLimit({ resourceLimits }: Pick<JobRecord, 'resourceLimits'>): string | undefined {
     const { memoryBytes, processes } = readLimits(resourceLimits)
-    const full = this.#deps.cgroups.fullMemory(this.#folders)
-    if (full === 'own' && memoryBytes !== null) {
+    const full = this.memoryKills?.cause
+    if (full === 'limit' && memoryBytes !== null) {
       const hasFiles = this.#deps.cgroups.filesInMemory(this.#folders) > memoryBytes * MANY_FILES
       return `${memoryMessage(memoryBytes)}${hasFiles ? ` ${FILES_IN_MEMORY}` : ''}`
     }
@@ -213,6 +217,11 @@ export class JobConfinement {
   get #folders(): readonly string[] {
     this.#limiting ??= this.#deps.directory.readCgroups()
     return this.#limiting
+  }
+
+  get #allFolders(): readonly string[] {
+    const tracking = this.#trackingFolder
+    return tracking === undefined ? this.#folders : [...this.#folders, tracking]
   }
 
   get #trackingFolder(): string | undefined {

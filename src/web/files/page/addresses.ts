@@ -6,6 +6,11 @@ export function viewAddress(path: string): string {
   return `/files/view?${new URLSearchParams({ path }).toString()}`
 }
 
+/** Returns the address of the versions of a file, or of all files. */
+export function versionsAddress(path?: string): string {
+  return `/files/versions${path === undefined ? '' : `?${new URLSearchParams({ path }).toString()}`}`
+}
+
 /** Returns the address of a file's bytes. */
 export function contentAddress(path: string): string {
   return `/api/v1/files/content?${new URLSearchParams({ path }).toString()}`

@@ -4,17 +4,19 @@ import {
   IconDots,
   IconDownload,
   IconFolderShare,
+  IconHistory,
   IconPencil,
   IconPlayerPlay,
   IconTrash,
 } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
+import { Link } from 'wouter'
 import type { FileEntry } from '../../../files/protocol.ts'
 import { type BuiltInIde, IDE_TITLES } from '../../../config/ide-names.ts'
 import { IdeIcon } from '../../ides/ide-icon.tsx'
 import { kindOfFile } from '../../../jobs/requests/file-kinds.ts'
 import { IconButton } from '../../shell/buttons.tsx'
-import { downloadAddress, isTextPath } from './addresses.ts'
+import { downloadAddress, isTextPath, versionsAddress } from './addresses.ts'
 
 export function EntryMenu({
   entry,
@@ -71,6 +73,15 @@ export function EntryMenu({
             leftSection={<IconDownload size={16} />}
           >
             {isFolder ? 'Download as ZIP' : 'Download'}
+          </Menu.Item>
+        )}
+        {kind === 'file' && (
+          <Menu.Item
+            component={Link}
+            href={versionsAddress(path)}
+            leftSection={<IconHistory size={16} />}
+          >
+            Versions
           </Menu.Item>
         )}
         <Menu.Item leftSection={<IconPencil size={16} />} onClick={onRename}>

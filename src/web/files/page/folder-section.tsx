@@ -1,5 +1,5 @@
 import { Button, Checkbox, Menu, Text } from '@mantine/core'
-import { IconChevronDown, IconFolderPlus, IconTrash } from '@tabler/icons-react'
+import { IconChevronDown, IconFolderPlus, IconHistory, IconTrash } from '@tabler/icons-react'
 import { useCallback, useRef, useState, type ReactNode } from 'react'
 import { useLocation } from 'wouter'
 import type { FileEntry } from '../../../files/protocol.ts'
@@ -26,7 +26,7 @@ import { Hint } from '../../shell/texts.ts'
 import { TeamsBar } from '../../teams/teams-bar.tsx'
 import type { NewFile, UploadQueue } from '../upload/upload-queue.ts'
 import { ActionBar } from './action-bar.tsx'
-import { downloadAll, folderAddress, isTextPath } from './addresses.ts'
+import { downloadAll, folderAddress, isTextPath, versionsAddress } from './addresses.ts'
 import { BinDialog } from './bin-dialog.tsx'
 import { BinlessDialog } from './binless-dialog.tsx'
 import { DropZone } from './drop-zone.tsx'
@@ -150,6 +150,12 @@ export function FolderSection({
             </Menu.Dropdown>
           </Menu>
         )}
+        <SmallButton
+          leftSection={<IconHistory size={16} />}
+          onClick={() => navigate(versionsAddress())}
+        >
+          Versions
+        </SmallButton>
         <SmallButton leftSection={<IconTrash size={16} />} onClick={() => setBinOpen(true)}>
           Bin
         </SmallButton>

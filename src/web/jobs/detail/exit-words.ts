@@ -23,13 +23,9 @@ const CODES: Readonly<Record<number, string>> = {
   126: 'file not executable',
   127: 'command not found',
 }
-// The share of the memory limit from which on the limit probably caused the end.
-const ALMOST = 0.95
 
-/** Explains an exit code: `0: success`; null if there is none yet. */
-export function exitWords(
-  job: Pick<JobView, 'exitCode' | 'desired' | 'limits' | 'peakMemoryBytes'>,
-): string | null {
+/** Explains an exit code: `0: success`; null if there is none yet. The job's reason has the cause. */
+export function exitWords(job: Pick<JobView, 'exitCode' | 'desired'>): string | null {
   const { exitCode } = job
   if (exitCode === null) return null
   const signal = SIGNALS[exitCode - 128]
@@ -37,16 +33,5 @@ export function exitWords(
   const [name, words] = signal
   const isStop = name === 'SIGTERM' || name === 'SIGKILL'
   if (isStop && job.desired !== 'running') return `${exitCode}: ${words} on request`
-  return `${exitCode}: ${words}${becauseOf(job)} (${name})`
-}
-
-function becauseOf({
-  exitCode,
-  limits,
-  peakMemoryBytes,
-}: Pick<JobView, 'exitCode' | 'limits' | 'peakMemoryBytes'>): string {
-  if (exitCode !== 137) return ''
-  const most = limits.memoryBytes
-  const full = most !== null && peakMemoryBytes !== null && peakMemoryBytes >= most * ALMOST
-  return full ? ', probably at its memory limit' : ', possibly out of memory'
+  return `${exitCode}: ${words} (${name})`
 }

@@ -1,6 +1,6 @@
 import type { JobView } from '../../api/job-view.ts'
 import { formatElapsed } from '../../format/format-time.ts'
-import { formatBytes, formatBytesOf, formatPercentOf } from '../../format/format-usage.ts'
+import { formatBytesOf, formatPeak, formatPercentOf } from '../../format/format-usage.ts'
 import { shellQuote } from '../../../system/shell-quote.ts'
 
 /** Returns the file or command with its arguments, quoted for a shell. */
@@ -28,7 +28,7 @@ export function usedWords(job: JobView): string | null {
           // 0 means that the job was too short to measure.
           peakMemoryBytes === null || peakMemoryBytes === 0
             ? null
-            : `peak memory ${formatBytes(peakMemoryBytes)}`,
+            : `peak memory ${formatPeak(peakMemoryBytes, job.isPeakExact)}`,
         ]
   const known = words.filter((each) => each !== null)
   return known.length === 0 ? null : known.join(', ')

@@ -3,11 +3,11 @@ import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { JobView } from '../../api/job-view.ts'
 import { formatElapsed } from '../../format/format-time.ts'
-import { formatBytes, formatBytesOf, formatPercentOf } from '../../format/format-usage.ts'
+import { formatPeak, formatBytesOf, formatPercentOf } from '../../format/format-usage.ts'
 import { FinePrint } from '../../shell/texts.ts'
 import { JobSign } from '../job-sign.tsx'
 import { ShortWarnings } from '../job-warnings.tsx'
-import { describeLocation, describeJobStateInRow } from '../job-words.ts'
+import { describeLocation, describeJobState } from '../job-words.ts'
 import { KindIcon } from '../kind-icon.tsx'
 import { RanFor } from '../ran-for.tsx'
 import { WhatNote } from '../what-note.tsx'
@@ -36,7 +36,7 @@ export function JobRow({
   selected?: boolean | undefined
   onSelect?: ((id: string, range: boolean) => void) | undefined
 }): ReactNode {
-  const reason = describeJobStateInRow(job, now)
+  const reason = describeJobState(job, now)
   return (
     <tr
       role="row"
@@ -104,9 +104,10 @@ function Cpu({ job: { cpuSeconds, cpuPercent, limits } }: { job: JobView }): Rea
   )
 }
 
-function Memory({ job: { peakMemoryBytes, memoryBytes, limits } }: { job: JobView }): ReactNode {
+function Memory({ job }: { job: JobView }): ReactNode {
+  const { peakMemoryBytes, isPeakExact, memoryBytes, limits } = job
   if (peakMemoryBytes !== null) {
-    return <span title="Peak">{formatBytes(peakMemoryBytes)}</span>
+    return <span title="Peak">{formatPeak(peakMemoryBytes, isPeakExact)}</span>
   }
   if (memoryBytes === null) return <Unknown />
   const most = limits?.memoryBytes ?? null

@@ -20,6 +20,7 @@ t.test('a job does not get the description of another submission', async (t) => 
       cause: undefined,
       taskCauses: new Map(),
       cpuSeconds: undefined,
+      peakMemoryBytes: undefined,
       description: JSON.stringify({ tags }),
     }).tags
   t.strictSame(adopted(own), own)

@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fc } from '../../../fixtures/properties.ts'
 import t from 'tap'
+import { readMemoryKills } from '../../../../src/launcher/plugins/kit/cgroup-memory.ts'
 import {
   findCgroupPaths,
   unitCgroupPaths,
@@ -100,11 +101,11 @@ t.test('writes limits to the files of cgroups version 2', async (t) => {
   t.equal(read('atelier-jobs', 'b', 'pids.max'), '99')
   t.equal(read('atelier-jobs', 'cgroup.subtree_control'), '+cpu +memory +pids')
   writeFileSync(join(folder, 'memory.events'), 'low 0\nmax 3\noom 1\noom_kill 2\n')
-  t.equal(cgroups.fullMemory([folder]), 'own')
+  t.equal(readMemoryKills([folder])?.cause, 'limit')
   writeFileSync(join(folder, 'memory.events'), 'low 0\nmax 3\noom 0\noom_kill 2\n')
-  t.equal(cgroups.fullMemory([folder]), 'shared', 'the memory of the server was full')
+  t.equal(readMemoryKills([folder])?.cause, 'server', 'the memory of the server was full')
   writeFileSync(join(folder, 'memory.events'), 'low 0\nmax 3\noom 1\noom_kill 0\n')
-  t.equal(cgroups.fullMemory([folder]), undefined, 'no process was killed')
+  t.equal(readMemoryKills([folder])?.cause, undefined, 'no process was killed')
   t.equal(cgroups.refusedProcesses([folder]), 0)
   writeFileSync(join(folder, 'pids.events'), 'max 4\n')
   t.equal(cgroups.refusedProcesses([folder]), 4)
@@ -136,9 +137,9 @@ t.test('writes limits to the directory of each controller in cgroups version 1',
     writeFileSync(join(memory, 'atelier-jobs', 'b', file), text)
   write('memory.oom_control', 'oom_kill_disable 0\nunder_oom 0\noom_kill 1\n')
   write('memory.max_usage_in_bytes', '700000\n')
-  t.equal(cgroups.fullMemory(folders), 'shared')
+  t.equal(readMemoryKills(folders)?.cause, 'server')
   write('memory.memsw.max_usage_in_bytes', '1048576\n')
-  t.equal(cgroups.fullMemory(folders), 'own', 'the limit for memory and swap together')
+  t.equal(readMemoryKills(folders)?.cause, 'limit', 'the limit for memory and swap together')
 })
 
 t.test('limits without a cgroup controller apply to each process', async (t) => {

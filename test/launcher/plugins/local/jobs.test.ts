@@ -454,6 +454,16 @@ t.test(
   },
 )
 
+t.test("a job that ends at once has the kernel's peak memory", needs('cgroups'), async (t) => {
+  const jobs = await startJobs(t, shortDirectory(t), DAY, ownCgroupPaths())
+  const job = await jobs.submit(
+    shell(`exec /usr/bin/python3 -c "b'1' * (300 << 20)"`, limited('memory', '600')),
+  )
+  await until(() => job.hasEnded)
+  const mib = Number(job.record.peakMemoryBytes) / 2 ** 20
+  t.ok(mib >= 300 && mib < 350, `${mib} MiB`)
+})
+
 t.test(
   'a job keeps running if only a child process exceeds the memory limit, and reports it',
   needs('cgroups'),
@@ -463,6 +473,7 @@ t.test(
     const job = await jobs.submit(shell(`(${HOG}); sleep 1000`, limited('memory', '100')))
     await until(() => job.record.statusMessage !== '')
     t.match(job.record, { status: 'Running', statusMessage: /reached its memory limit of 100 MiB/ })
+    t.strictSame(job.memoryKills, { count: 1, cause: 'limit' })
     await job.control('kill')
     // On a busy machine, the leader takes a moment to record the end.
     await until(() => job.hasEnded)

@@ -1,9 +1,12 @@
 import { spawn } from 'node:child_process'
 import t from 'tap'
 import { listProcesses } from '../../../../src/launcher/plugins/kit/processes.ts'
-import { countTerminalPrograms } from '../../../../src/launcher/plugins/kit/processes.ts'
+import { measureTerminals } from '../../../../src/launcher/plugins/kit/terminal-programs.ts'
 import { parseStat } from '../../../../src/system/proc-stat.ts'
 import { until } from '../../../fixtures/until.ts'
+
+const countTerminalPrograms = (processes: Parameters<typeof measureTerminals>[0]) =>
+  measureTerminals(processes).terminalPrograms ?? 0
 
 const process = (command: string, group: number, foreground: number, more: object = {}) => ({
   pid: group,

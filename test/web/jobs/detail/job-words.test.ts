@@ -6,22 +6,13 @@ import { nothingWords, removedWords } from '../../../../src/web/jobs/detail/noth
 import { jobView } from './job-view.ts'
 
 t.test('explains exit codes', async (t) => {
-  const limits = { cpus: null, memoryBytes: 1000 }
   const cases: [changes: Partial<JobView>, words: string | null][] = [
     [{ exitCode: null }, null],
     [{ exitCode: 0 }, '0: success'],
     [{ exitCode: 1 }, '1: error'],
     [{ exitCode: 42 }, '42: error'],
     [{ exitCode: 127 }, '127: command not found'],
-    [{ exitCode: 137 }, '137: killed, possibly out of memory (SIGKILL)'],
-    [
-      { exitCode: 137, limits, peakMemoryBytes: 990 },
-      '137: killed, probably at its memory limit (SIGKILL)',
-    ],
-    [
-      { exitCode: 137, limits, peakMemoryBytes: 100 },
-      '137: killed, possibly out of memory (SIGKILL)',
-    ],
+    [{ exitCode: 137 }, '137: killed (SIGKILL)'],
     [{ exitCode: 137, desired: 'killed' }, '137: killed on request'],
     [{ exitCode: 143, desired: 'stopped' }, '143: stopped on request'],
     [{ exitCode: 139 }, '139: crashed: invalid memory access (SIGSEGV)'],
@@ -50,8 +41,10 @@ t.test(
     const endedAt = new Date().toISOString()
     t.equal(
       usedWords(jobView({ endedAt, cpuSeconds: 187, peakMemoryBytes: GIB })),
-      '3 min 7 s CPU time, peak memory 1.0 GiB',
+      '3 min 7 s CPU time, peak memory 1.0 GiB (sampled)',
     )
+    const exact = jobView({ endedAt, peakMemoryBytes: GIB, isPeakExact: true })
+    t.equal(usedWords(exact), 'peak memory 1.0 GiB')
     t.equal(usedWords(jobView({ endedAt, cpuSeconds: 0.24 })), '0.2 s CPU time')
     t.equal(
       usedWords(jobView({ endedAt, cpuSeconds: 0, peakMemoryBytes: 0 })),

@@ -10,6 +10,7 @@
  *   exit-TASK.CODE        The program of this task has ended.
  *   cause-TASK.CAUSE      Something outside has ended the program of this task.
  *   ticks-ROUND.TICKS     The processor time of this round, if a cgroup has counted it.
+ *   peak-ROUND.PEAK.CACHE The peak memory of this round and its file cache in bytes, if a cgroup has recorded them.
  *   stop, kill            A user has asked for this. Signals to a job that is just starting get lost.
  *   exit-code             The program has ended.
  *   job.json              The description of the job, for other Launchers.
@@ -17,6 +18,7 @@
  *   submission-ATTEMPT.sh The script, until the job begins, if the plugin does not submit its text.
  *   submission.variables  The variables, until the job begins. A job with tasks or rounds keeps them until it ends.
  */
+import { peakWithoutCache } from '../cgroup-memory.ts'
 import { cpuSeconds } from '../processes.ts'
 import { END_CAUSES, type EndCause } from './end-causes.ts'
 
@@ -44,6 +46,8 @@ export interface FolderState {
   readonly aliveAt?: number | undefined
   /** The processor time of the rounds that have ended. */
   readonly cpuSeconds: number | undefined
+  /** The peak memory of these rounds; undefined unless that of each one is known. */
+  readonly peakMemoryBytes: number | undefined
   /** JSON that the user may have changed. */
   readonly description: string
 }
@@ -66,6 +70,10 @@ export function folderState(names: readonly string[], code = '', description = '
   const rounds = matches(names, /^ticks-\d+\.(\d{1,13})$/).map(([, ticks]) => ({
     cpuTicks: Number(ticks),
   }))
+  const peaks = matches(names, /^peak-\d+\.(\d{1,15})\.(\d{1,15})$/).map(
+    ([, peak, cache]) => peakWithoutCache(Number(peak), Number(cache)) ?? Infinity,
+  )
+  const peak = Math.max(...peaks)
   return {
     attempt,
     batchId: begunId ?? queuedId,
@@ -90,6 +98,7 @@ export function folderState(names: readonly string[], code = '', description = '
       ]),
     ),
     cpuSeconds: rounds.length === 0 ? undefined : cpuSeconds(rounds),
+    peakMemoryBytes: Number.isFinite(peak) ? peak : undefined,
     description,
   }
 }

@@ -203,6 +203,7 @@ export function changeOf(
     exitCode,
     ...(state.tasks && { tasks: state.tasks }),
     ...(state.cpuSeconds !== undefined && { cpuSeconds: state.cpuSeconds }),
+    ...(state.peakMemoryBytes !== undefined && { peakMemoryBytes: state.peakMemoryBytes }),
     host: state.host || host,
     grantedSeconds: grantedSeconds ?? state.timeLimitSeconds ?? null,
     waitsFor: isPending && message !== '' ? message : null,

@@ -13,6 +13,7 @@ export interface JobState extends Pick<
   readonly status: Status
   readonly statusCode?: string | undefined
   readonly cpuSeconds?: number | undefined
+  readonly peakMemoryBytes?: number | undefined
   readonly tasks?: readonly JobTask[]
 }
 
@@ -71,8 +72,9 @@ export function decideVerdict(job: Job, findings: Findings, system: System): Ver
   const isKilled = isWanted && (state.status === 'Killed' || state.exitCode === KILLED.exitCode)
   const totals = isFinalStatus(state.status) && {
     endsAt: state.endsAt || folder?.aliveAt,
-    // A round that was killed has not stored its time.
+    // A round that was killed has not stored its figures.
     cpuSeconds: folder?.exitCode === undefined ? undefined : folder.cpuSeconds,
+    peakMemoryBytes: folder?.exitCode === undefined ? undefined : folder.peakMemoryBytes,
   }
   return { ...verdict, state: { ...(isKilled ? KILLED : state), host, ...totals } }
 }

@@ -49,6 +49,7 @@ atelier_end() {
   atelier_finish_output
   atelier_store_cause
   [ -n "$ATELIER_TASK" ] || atelier_store_ticks "$GIVEN_FOLDER"
+  [ -n "$ATELIER_TASK" ] || atelier_store_peak "$GIVEN_FOLDER"
   atelier_store_exit_code "$1"
   case " $GIVEN_RESERVED_CODES " in *" $1 "*) exit 1 ;; esac
   exit "$1"

@@ -23,6 +23,22 @@ atelier_store_ticks() {
   ticks=$(atelier_cgroup_ticks) && : >"$1/ticks-${ATELIER_ROUND:-0}.$ticks"
 }
 
+# Stores the peak memory of the job's cgroup and its file cache, both in bytes, in the folder $1.
+atelier_store_peak() {
+  local controllers path file name bytes peak cache=0
+  while IFS=: read -r _ controllers path; do
+    [[ $path = */step_batch* ]] || continue
+    path=/sys/fs/cgroup/$controllers${path%/step_batch*}
+    case $controllers in '') file=memory.peak ;; memory) file=memory.max_usage_in_bytes ;; *) continue ;; esac
+    read -r peak <"$path/$file" || continue
+    while read -r name bytes; do
+      case $controllers:$name in :*active_file | memory:total_*active_file) cache=$((cache + bytes)) ;; esac
+    done <"$path/memory.stat"
+    : >"$1/peak-${ATELIER_ROUND:-0}.$peak.$cache"
+    return
+  done </proc/self/cgroup
+} 2>/dev/null
+
 # Every 5 seconds, writes one line about all processes with the variable $1 (NAME=VALUE) to the file $2: the node's uptime in
 # seconds, their processor time in ticks, and their resident and virtual memory in bytes.
 atelier_measure() {

@@ -1,0 +1,112 @@
+// Reads the versions that Jupyter keeps in the home: atelier_history/store.py and atelier_output/unsaved.py describe the folders.
+import { lstat, mkdir, readdir, rename, rmdir } from 'node:fs/promises'
+import { posix } from 'node:path'
+import { type Bytes, onDisk, realPath } from '../path-text.ts'
+
+const EARLIER_NAME = /^(\d{13})(?:\.\w{1,10})?$/
+
+export interface StoredVersion {
+  /** Unique among the versions of its file. */
+  readonly id: string
+  readonly kind: 'earlier' | 'unsaved'
+  /** The file of which it is a version. */
+  readonly original: Bytes
+  readonly path: Bytes
+  readonly size: number
+  /** When it was written, and when it became a version, in ms since 1970. */
+  readonly savedAt: number
+  readonly keptAt: number
+}
+
+export class VersionStore {
+  readonly history: Bytes
+  /** While this file exists, Jupyter keeps no earlier versions. */
+  readonly offMark: Bytes
+  readonly #unsaved: Bytes
+
+  constructor({ home }: { readonly home: Bytes }) {
+    const folder = posix.join(home, '.local/share/atelier/jupyter')
+    this.history = `${folder}/history`
+    this.offMark = `${folder}/history-off`
+    this.#unsaved = `${folder}/unsaved`
+  }
+
+  /** Returns all versions, or those of one file: first the unsaved ones, each kind newest first. */
+  async list(path?: Bytes): Promise<readonly StoredVersion[]> {
+    const original = path === undefined ? undefined : await withoutLinks(path)
+    const kinds = [await this.#listUnsaved(), await this.#listEarlier(original ?? '')]
+    return kinds
+      .flatMap((versions) => versions.toSorted((a, b) => b.keptAt - a.keptAt))
+      .filter((version) => original === undefined || version.original === original)
+  }
+
+  /** Moves the earlier versions of a file or folder that has moved. Never throws: they then stay under the old path. */
+  async follow(from: Bytes, to: Bytes): Promise<void> {
+    const [source, target] = [await withoutLinksAbove(from), await withoutLinksAbove(to)]
+    if (source === target) return
+    for (const { path } of await this.#listEarlier(source)) {
+      const moved = this.history + target + path.slice((this.history + source).length)
+      await mkdir(onDisk(posix.dirname(moved)), { recursive: true })
+        .then(() => rename(onDisk(path), onDisk(moved)))
+        .catch(() => undefined)
+      await this.removeEmpty(posix.dirname(path))
+    }
+  }
+
+  /** Removes a folder of the history and those above it, as far as they are empty. */
+  async removeEmpty(folder: Bytes): Promise<void> {
+    if (folder === this.history) return
+    await rmdir(onDisk(folder)).then(
+      () => this.removeEmpty(posix.dirname(folder)),
+      () => undefined,
+    )
+  }
+
+  async #listEarlier(below: Bytes): Promise<StoredVersion[]> {
+    return (await filesBelow(this.history + below)).flatMap((file) => {
+      const [id, stamp] = EARLIER_NAME.exec(posix.basename(file.path)) ?? []
+      const original = posix.dirname(file.path).slice(this.history.length)
+      return id === undefined
+        ? []
+        : { ...file, id, kind: 'earlier', original, keptAt: Number(stamp) }
+    })
+  }
+
+  async #listUnsaved(): Promise<StoredVersion[]> {
+    const versions: StoredVersion[] = []
+    for (const file of await filesBelow(this.#unsaved)) {
+      const [, page, path] =
+        /^\/([a-z0-9]+)(\/.+)$/s.exec(file.path.slice(this.#unsaved.length)) ?? []
+      if (path === undefined) continue
+      const original = await withoutLinks(path)
+      versions.push({
+        ...file,
+        id: `unsaved-${page}`,
+        kind: 'unsaved',
+        original,
+        keptAt: file.savedAt,
+      })
+    }
+    return versions
+  }
+}
+
+/** Sessions may change the folder meanwhile. */
+async function filesBelow(
+  path: Bytes,
+): Promise<Pick<StoredVersion, 'path' | 'size' | 'savedAt'>[]> {
+  const stats = await lstat(onDisk(path)).catch(() => undefined)
+  if (stats?.isFile()) return [{ path, size: stats.size, savedAt: stats.mtimeMs }]
+  if (!stats?.isDirectory()) return []
+  const names = await readdir(onDisk(path), 'latin1').catch(() => [])
+  return (await Promise.all(names.map((name) => filesBelow(`${path}/${name}`)))).flat()
+}
+
+/** Resolves the links in the part of a path that exists. */
+async function withoutLinks(path: Bytes): Promise<Bytes> {
+  return path === '/' ? path : realPath(path).catch(() => withoutLinksAbove(path))
+}
+
+async function withoutLinksAbove(path: Bytes): Promise<Bytes> {
+  return posix.join(await withoutLinks(posix.dirname(path)), posix.basename(path))
+}

@@ -1,0 +1,23 @@
+import t from 'tap'
+import { rstudioUser } from './rstudio-user.ts'
+
+const HOG = 'length(numeric(150e6) + 1)'
+
+t.test('RStudio says why R was killed, and continues with more memory', async (t) => {
+  const { user, start, screenshot } = await rstudioUser(t, [
+    'profiles.small.memory_mib=1024',
+    'profiles.large.memory_mib=3072',
+  ])
+  const { session, rstudio, page } = await start({ profile: 'small' })
+  await rstudio.enter(HOG)
+  await rstudio.message(/ran out of memory\. It reached its limit of 1 GiB/).waitFor()
+  await screenshot(page, 'rstudio-out-of-memory')
+  await page.getByRole('button', { name: 'More memory…' }).click()
+  await Promise.all([
+    page.waitForEvent('load'),
+    page.getByRole('button', { name: 'Start again with 3 GiB' }).click(),
+  ])
+  await rstudio.untilReady()
+  t.equal(await rstudio.value(`${HOG} > 0`), 'TRUE')
+  t.match(await user.session(session.id), { profile: 'large' })
+})
