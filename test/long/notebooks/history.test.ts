@@ -31,7 +31,8 @@ t.test('JupyterLab shows the version with a deleted cell, and opens it as a copy
   const { page } = notebook
   await notebook.open(user, session, 'n.ipynb')
   await notebook.cell(1).click()
-  await page.getByRole('button', { name: /^Delete this cell/ }).click()
+  for (const key of ['Escape', 'd', 'd']) await page.keyboard.press(key)
+  await notebook.cell(1).waitFor({ state: 'detached' })
   await notebook.save()
   await until(async () => (await versionsOf('n.ipynb')).length > 0)
 
@@ -68,7 +69,7 @@ t.test('the page Files finds versions after renames and a deletion, and clears t
   t.equal(readFileSync(join(home, 'c-earlier.py'), 'utf8'), 'first')
 
   await page.goto(`${user.address}/files/versions`)
-  await page.getByText('Keep earlier versions').click()
+  await page.getByRole('switch', { name: 'Keep earlier versions' }).click()
   await page.getByRole('switch', { checked: false }).waitFor({ state: 'attached' })
   await page.getByRole('button', { name: 'Clear earlier versions…' }).click()
   await page.getByRole('button', { name: 'Delete for good' }).click()

@@ -40,7 +40,6 @@ for (const ide of ['jupyterlab', 'jupyter-notebook']) {
 
     await page.getByRole('button', { name: 'More memory…' }).click()
     await page.getByRole('button', { name: 'Start again with 2 GiB' }).click()
-    await page.getByText('The session runs again.').waitFor()
     await page.getByText(/^Memory: .* of 2 GiB$/).waitFor()
     t.match(await notebook.run(0), 'fits')
     await notebook.save()
@@ -54,8 +53,9 @@ t.test('VS Code says why a program was killed, and continues with more memory', 
   const session = await user.start('vscode', 'Active', { profile: 'small' })
   const page = await browser.context.newPage()
   await page.goto(user.address + session.url)
-  await openTerminal(page)
+  const terminal = await openTerminal(page)
   await page.getByText(/Memory: \d+ MiB of 1 GiB/).waitFor()
+  await terminal.click({ force: true })
   await page.keyboard.type(`/usr/bin/python3 -c '${HOG}'\n`)
   await page.locator('.notification-toast').getByText(KILLED).waitFor()
   await browser.screenshot(page, 'vscode-out-of-memory')

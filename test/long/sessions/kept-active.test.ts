@@ -19,7 +19,7 @@ t.test('a session says what keeps it active, and a prompt does not', async (t) =
   await runInSession(
     user,
     session,
-    `sleep 1d | SHELL=/bin/sh script -qec '${command}' /dev/null >/dev/null 2>&1 &`,
+    `(sleep 1d | SHELL=/bin/sh script -qec '${command}' /dev/null) >/dev/null 2>&1 &`,
   )
   await until(async () =>
     /Active +kept active by sleep in a terminal since 20/.test(await show(id)),
