@@ -59,9 +59,13 @@ t.test("a job's id is read from the environment", async (t) => {
 })
 
 t.test('memory is read in bytes', async (t) => {
-  const status = 'Name:\tsh\nVmSize:\t    2000 kB\nVmRSS:\t    1000 kB\n'
-  t.same(parseMemory(status), { residentBytes: 1_024_000, virtualBytes: 2_048_000 })
-  t.same(parseMemory('Name:\tkthreadd\n'), { residentBytes: 0, virtualBytes: 0 })
+  const status = 'Name:\tsh\nVmSize:\t    2000 kB\nVmHWM:\t    1500 kB\nVmRSS:\t    1000 kB\n'
+  t.same(parseMemory(status), {
+    residentBytes: 1_024_000,
+    virtualBytes: 2_048_000,
+    peakBytes: 1_536_000,
+  })
+  t.same(parseMemory('Name:\tkthreadd\n'), { residentBytes: 0, virtualBytes: 0, peakBytes: 0 })
 })
 
 t.test(
@@ -259,7 +263,7 @@ t.test("a job's id is read from any environment, and memory from any status", as
     fc.property(fc.nat(), fc.nat(), fc.stringMatching(/^[a-z:]*$/), (size, resident, name) => {
       const status = `Name:\t${name}\nVmPeak:\t9 kB\nVmSize:\t${size} kB\nVmRSS:\t  ${resident} kB\n`
       const bytes = { virtualBytes: size * 1024, residentBytes: resident * 1024 }
-      assert.deepEqual(parseMemory(status), bytes)
+      assert.deepEqual(parseMemory(status), { ...bytes, peakBytes: 0 })
     }),
   )
 })
