@@ -104,7 +104,7 @@ t.test('batch scripts run as with sbatch', async (t) => {
     if (!array || !rounds) throw new Error('a job is missing')
     t.equal((await logs(array)).stdout, [0, 2, 4].map((n) => `[… Task ${n} …]\n${n}\n`).join(''))
     t.match(array.reason, /2 of 3 tasks did not succeed/)
-    t.match((await cli.run('job', 'show', array.id)).stdout, /^2 +Finished +2/m)
+    t.match((await cli.run('job', 'show', array.id)).stdout, /^2 +Failed +2/m)
     t.match(await logs(rounds), { stdout: /^round 0\nround 1\nend\n$/, stderr: /Round 2 begins/ })
     t.equal(rounds.reason, 'Round 2.')
   })
