@@ -96,7 +96,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await call('previewPrograms', { body: { script: '/nowhere.sh' } })
   }
   const fileOperations = async (t: Test): Promise<void> => {
-    await call('listFiles')
+    const home = (JSON.parse((await call('listFiles')).text) as { path: string }).path
     t.equal((await call('listFiles', { query: '?path=/nowhere' })).status, 404)
     const folder = await dataDirectory(t)
     // The account of the sessions may be another one.
@@ -122,10 +122,15 @@ t.test('the API matches its OpenAPI document', async (t) => {
       return (JSON.parse(text) as { items: { newPath: string }[] }).items[0]?.newPath ?? ''
     }
     const removed = await move('removeFiles', `${folder}/b.txt`)
+    const history = `.local/share/atelier/jupyter/history${folder}/a.txt`
+    const id = '1700000000000.txt'
+    await call('createFolder', { body: { folder: home, name: history } })
+    const version = `?folder=${encodeURIComponent(`${home}/${history}`)}&name=${id}&size=7&offset=0`
+    await call('uploadFile', { ...part, query: version })
     await call('listVersionedFiles')
     await call('configureHistory', { body: { isOff: false } })
     await call('listFileVersions', read)
-    await call('copyFileVersion', { body: { path: `${folder}/a.txt`, id: 'none' } })
+    await call('copyFileVersion', { body: { path: `${folder}/a.txt`, id } })
     await call('clearHistory', read)
     await call('listBin', { query: `?near=${folder}` })
     t.equal(await move('restoreFiles', removed), `${folder}/b.txt`)

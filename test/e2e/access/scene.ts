@@ -297,10 +297,10 @@ async function fileValues(owner: Person): Promise<Values> {
     upload: 'abcdefgh',
     newFile,
     newVersionedFile: () => {
-      const path = newFile()
+      const path = write(join(home, `${SECRET}-${++count}`))
       const top = join(home, '.local/share/atelier')
       mkdirSync(join(top, 'jupyter/history', path), { recursive: true })
-      writeFileSync(join(top, 'jupyter/history', path, '1700000000000'), `${SECRET}\nremoved line`)
+      writeFileSync(join(top, 'jupyter/history', path, '1700000000000'), 'earlier')
       execFileSync('chown', ['-R', `${uid}:${gid}`, top])
       return path
     },
