@@ -17,6 +17,9 @@ t.test('RStudio says why R was killed, and continues with more memory', async (t
     page.waitForEvent('load'),
     page.getByRole('button', { name: 'Start again with 3 GiB' }).click(),
   ])
+  // RStudio may report the end of the previous R in a dialog of its own.
+  const ok = page.getByRole('button', { name: 'OK', exact: true })
+  ok.click({ timeout: 0 }).catch(() => undefined)
   await rstudio.untilReady()
   t.equal(await rstudio.value(`${HOG} > 0`), 'TRUE')
   t.match(await user.session(session.id), { profile: 'large' })
