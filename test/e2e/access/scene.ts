@@ -283,6 +283,13 @@ async function fileValues(owner: Person): Promise<Values> {
     })
     return items[0]?.newPath ?? ''
   }
+  const addVersion = (path: string) => {
+    const top = join(home, '.local/share/atelier')
+    mkdirSync(join(top, 'jupyter/history', path), { recursive: true })
+    writeFileSync(join(top, 'jupyter/history', path, '1700000000000'), 'earlier')
+    execFileSync('chown', ['-R', `${uid}:${gid}`, top])
+    return path
+  }
   let count = 0
   const newFile = () => write(join(home, `file-${++count}`))
   chmodSync(home, 0o700)
@@ -290,20 +297,14 @@ async function fileValues(owner: Person): Promise<Values> {
   chownSync(folder, uid, gid)
   for (const each of [home, folder]) write(join(each, SECRET))
   await remove(write(join(home, `removed-${SECRET}`)))
+  addVersion(join(home, SECRET))
   return {
     home,
     encodedHome: encodeURIComponent(home),
     folder,
     upload: 'abcdefgh',
     newFile,
-    newVersionedFile: () => {
-      const path = write(join(home, `${SECRET}-${++count}`))
-      const top = join(home, '.local/share/atelier')
-      mkdirSync(join(top, 'jupyter/history', path), { recursive: true })
-      writeFileSync(join(top, 'jupyter/history', path, '1700000000000'), 'earlier')
-      execFileSync('chown', ['-R', `${uid}:${gid}`, top])
-      return path
-    },
+    newVersionedFile: () => addVersion(newFile()),
     newRemovedFile: () => remove(newFile()),
   }
 }
