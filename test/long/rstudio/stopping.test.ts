@@ -124,7 +124,7 @@ t.test('sessions of RStudio stop and start again', async (t) => {
       await stop(session)
       const standard = join(account.home, '.local/share/rstudio')
       const old = `ATELIER_DIRECTORY="/gone"\nPATH="/gone/bin"\nOLD_SESSION="/s/${session.id}/"`
-      const script = `rm monitored && cp -a . "$1" && rm -r "$PWD" && cd "$1"/sessions/active/*/suspended-session-data && echo "$2" >>environment_vars`
+      const script = `find . -maxdepth 1 -type l -delete && cp -a . "$1" && rm -r "$PWD" && cd "$1"/sessions/active/*/suspended-session-data && echo "$2" >>environment_vars`
       await execa('sh', ['-c', script, 'sh', standard, old], { cwd: state })
       const opened = await RStudioPage.open(page, user, await startAgain(session))
       t.equal(await opened.value('x'), 'released')
