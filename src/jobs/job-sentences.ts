@@ -66,9 +66,8 @@ export function endSentence(
   if (exitCode === null || /memory limit|out.of.memory/i.test(statusMessage)) {
     return statusMessage === '' ? `Final state: ${status.toLowerCase()}.` : statusMessage
   }
-  const said = statusMessage === '' ? '' : ` (${statusMessage})`
-  if (status === 'Killed') return `It was killed${said}.`
-  if (exitCode === 137) return `It was killed${said}. The server may have run out of memory.`
+  const said = statusMessage === '' ? '' : ` (${statusMessage.replace(/\.$/, '')})`
+  if (status === 'Killed' || exitCode === 137) return `It was killed${said}.`
   return `It ended with exit code ${exitCode}${said}${lastError === undefined ? '.' : `: ${lastError}`}`
 }
 

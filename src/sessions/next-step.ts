@@ -112,9 +112,15 @@ function stepToReclaim({ location }: Session, job: Job | undefined): Step {
  * Passes on a message about a running job, such as running out of memory, to the session's owner.
  */
 function stepWithMessage({ state, reason, reasonCode }: Session, { statusMessage }: Job): Step {
-  if (statusMessage === '' || statusMessage === reason) return NOTHING
+  const message = aboutSession(statusMessage)
+  if (message === '' || message === reason) return NOTHING
   if (reasonCode === 'unsaved-output') return NOTHING
-  return { do: 'set', state, reason: statusMessage }
+  return { do: 'set', state, reason: message }
+}
+
+/** For a Launcher plugin, a session is a job too. */
+function aboutSession(statusMessage: string): string {
+  return statusMessage.replace(/^The job /, 'The session ')
 }
 
 function isLive(job: Job): boolean {
@@ -178,7 +184,8 @@ function describeEnd({ status, exitCode, statusMessage }: Job): string {
   if (exitCode === null && statusMessage !== '') return statusMessage
   if (exitCode === null) return `${status.toLowerCase()}.`
   // Some back ends report why the system killed the job.
-  if (exitCode === 137 && /memory limit|out.of.memory/i.test(statusMessage)) return statusMessage
+  if (exitCode === 137 && /memory limit|out.of.memory/i.test(statusMessage))
+    return aboutSession(statusMessage)
   if (exitCode === 137) return `it was killed${said}.`
   if (exitCode === 126 || exitCode === 127) return `its program could not run${said}.`
   return `exit code ${exitCode}${said}.`

@@ -11,8 +11,8 @@ const ENDS = [
   ['Finished', 0, '', null],
   ['Finished', 0, 'Well done.', 'Well done.'],
   ['Finished', 3, '', 'It ended with exit code 3.'],
-  ['Finished', 143, 'Ended by SIGTERM.', 'It ended with exit code 143 (Ended by SIGTERM.).'],
-  ['Finished', 137, '', 'It was killed. The server may have run out of memory.'],
+  ['Finished', 143, 'Ended by SIGTERM.', 'It ended with exit code 143 (Ended by SIGTERM).'],
+  ['Finished', 137, '', 'It was killed.'],
   [
     'Finished',
     137,

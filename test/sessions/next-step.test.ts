@@ -42,11 +42,11 @@ const cases: [string, Partial<Session>, Job | undefined, after: number, expected
     { state: 'Active' },
     job({ statusMessage: 'The job reached its memory limit of 9 MiB.' }),
     0,
-    { do: 'set', state: 'Active', reason: 'The job reached its memory limit of 9 MiB.' },
+    { do: 'set', state: 'Active', reason: 'The session reached its memory limit of 9 MiB.' },
   ],
   [
     'does not repeat the status message',
-    { state: 'Active', reason: 'The job reached its memory limit of 9 MiB.' },
+    { state: 'Active', reason: 'The session reached its memory limit of 9 MiB.' },
     job({ statusMessage: 'The job reached its memory limit of 9 MiB.' }),
     0,
     { do: 'nothing' },
@@ -63,7 +63,7 @@ const cases: [string, Partial<Session>, Job | undefined, after: number, expected
     {
       do: 'set',
       state: 'Failed',
-      reason: 'It ended unexpectedly: The job reached its memory limit of 9 MiB.',
+      reason: 'It ended unexpectedly: The session reached its memory limit of 9 MiB.',
       reasonCode: 'memory-limit',
     },
   ],

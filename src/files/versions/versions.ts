@@ -140,7 +140,9 @@ function describe(version: StoredVersion, older: Read, newer: Read): FileVersion
   const facts = { id, kind, path: writePath(path), size, savedAt: new Date(savedAt).toISOString() }
   if (typeof older === 'string' || typeof newer === 'string') {
     const isLarge = older === 'large' || newer === 'large'
-    const summary = isLarge ? 'Too large to compare.' : 'The file was moved or deleted.'
+    const summary = isLarge
+      ? 'Too large to compare.'
+      : 'The file was moved or deleted. Its last content may be in the bin.'
     return { ...facts, summary, changes: [] }
   }
   const changes = compare(older, newer)

@@ -92,6 +92,8 @@ t.test('on a full disk, a save gets the space of the history', async (t) => {
   for (const letter of 'abcd') await saveText('volume/e.txt', text(letter))
   await until(async () => (await versionsOf('volume/e.txt')).length === 3)
   await shell('cat /dev/zero >volume/filler || :')
+  t.not(await saveText('volume/large.txt', 'x'.repeat(5_000_000)), 201)
+  t.equal((await versionsOf('volume/e.txt')).length, 3, 'but not if that cannot help')
   t.equal(await saveText('volume/e.txt', text('e')), 200)
   t.ok(readFileSync(join(volume, 'e.txt'), 'utf8') === text('e'))
   rmSync(join(volume, 'filler'))

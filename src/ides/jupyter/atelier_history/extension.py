@@ -10,7 +10,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any, Awaitable, Callable
 
 from jupyter_server.base.handlers import APIHandler
-from jupyter_server.services.contents.fileio import FileManagerMixin
+from jupyter_server.services.contents.fileio import FileManagerMixin, path_to_intermediate
 from jupyter_server.utils import url_path_join
 from tornado import web
 
@@ -52,9 +52,11 @@ class Hooks:
             old, new = (without_links_above(self._os_path(data[key])) for key in ("source_path", "path"))
             self._submit(self._history.rename, old, new)
 
-    def make_room(self, error: BaseException, file: str, needed: int = MIB) -> bool:
-        """Returns whether history has given up space, because this file could not be written without it."""
+    def make_room(self, error: BaseException, file: str, needed: int = MIB, size: int = 0) -> bool:
+        """Returns whether history has given up space for this file. It stays whole if `size` bytes would not fit anyway."""
         if not is_lack_of_space(error) or not self._history.shares_disk_with(file):
+            return False
+        if not self._submit(self._history.can_free, size).result():
             return False
         return bool(self._submit(self._history.shrink, needed).result())
 
@@ -65,7 +67,7 @@ class Hooks:
             file = self._os_path(path)
 
             def repeat(error: Exception) -> Any:
-                if steps and self.make_room(error, file, steps[0]):
+                if steps and self.make_room(error, file, steps[0], space_for_save(model, file)):
                     self._repeating.add(file)
                     return attempt(model, path, steps[1:])
                 self.after_save(file)
@@ -97,6 +99,19 @@ class Hooks:
                 return None
 
         return self._worker.submit(run)
+
+
+def space_for_save(model: dict, file: str) -> int:
+    """Returns the least space that a save needs. Jupyter first copies the old file, over the rest of an earlier such copy."""
+
+    def size_of(path: str) -> int:
+        return os.path.getsize(path) if os.path.isfile(path) else 0
+
+    content = model.get("content")
+    new_size = len(json.dumps(content, ensure_ascii=False, separators=(",", ":"))) if isinstance(content, dict) else 0
+    if model.get("format") == "text" and isinstance(content, str):
+        new_size = len(content)
+    return max(size_of(file), new_size) - size_of(path_to_intermediate(file))
 
 
 def without_links_above(path: str) -> str:

@@ -9,6 +9,7 @@ import errno
 import os
 import re
 import shutil
+import tempfile
 import time
 from contextlib import suppress
 from pathlib import Path
@@ -20,6 +21,8 @@ VERSION_NAME = re.compile(r"(\d{13})(\.\w{1,10})?", re.ASCII)
 PARTIAL = ".partial-"
 # History takes at most this share of the space that would be free without it.
 FREE_SHARE = 4
+# What the last block of a version and its folder may take in addition to its bytes.
+FILE_OVERHEAD = 8192
 
 
 class Content(NamedTuple):
@@ -77,6 +80,18 @@ class History:
         total = total_size(versions)
         self._remove(set(versions) - set(fit(versions, min(total // 2, total - needed))))
         return bool(versions)
+
+    def can_free(self, needed: int) -> bool:
+        """Returns whether this many bytes would fit without any version. Only an attempt shows what a quota has left."""
+        rest = needed - sum(version.size + FILE_OVERHEAD for version in self._list())
+        if rest <= 0:
+            return True
+        try:
+            with tempfile.TemporaryFile(prefix=PARTIAL, dir=self._folder) as file:
+                os.posix_fallocate(file.fileno(), 0, rest)
+        except OSError as error:
+            return not is_lack_of_space(error)
+        return True
 
     def shares_disk_with(self, path: str) -> bool:
         with suppress(OSError):

@@ -53,13 +53,25 @@ export function waitForKeyboard(pids: readonly number[]): boolean {
   return waits.includes('keyboard') && !waits.includes('other')
 }
 
+/** Returns whether a process waits for input only until a timeout, as bash does in `read -t`. */
+export function hasCountdown(pid: number): boolean {
+  return (readSystemCalls(pid) ?? [])
+    .map(parseCall)
+    .some(({ call, args: [, , , , timeout = 0n] }) => call === 'select' && timeout !== 0n)
+}
+
 /** `line` has the number of a call and its arguments, or `running`. */
-function classify(pid: number, line: string): Wait {
+function parseCall(line: string): { call: Call | undefined; args: readonly bigint[] } {
   const [number = '', ...words] = line.trim().split(' ')
-  const [first = 0n, second = 0n, third = 0n, fourth = 0n, fifth = 0n] = words.map(BigInt)
+  return { call: CALLS[arch]?.[number], args: words.map(BigInt) }
+}
+
+function classify(pid: number, line: string): Wait {
+  const { call, args } = parseCall(line)
+  const [first = 0n, second = 0n, third = 0n, fourth = 0n, fifth = 0n] = args
   const onDescriptor = (descriptor: bigint) =>
     TERMINAL.test(targetOf(pid, descriptor)) ? 'keyboard' : 'other'
-  switch (CALLS[arch]?.[number]) {
+  switch (call) {
     case 'read':
       return onDescriptor(first)
     case 'select':

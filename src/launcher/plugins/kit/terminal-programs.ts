@@ -1,6 +1,6 @@
 import type { ProcStat } from '../../../system/proc-stat.ts'
 import { type JobUsage, MAX_WORKING_PROGRAMS } from '../../service/job.ts'
-import { waitForKeyboard } from './keyboard-wait.ts'
+import { hasCountdown, waitForKeyboard } from './keyboard-wait.ts'
 import { printableName } from './processes.ts'
 
 /**
@@ -31,8 +31,8 @@ export function measureTerminals(
 }
 
 /**
- * Returns the foreground programs of each terminal that has some. A command over SSH counts like one while its connection
- * lasts, because its terminal is on the user's computer.
+ * Returns the programs of each terminal that has some, also those in its background. A command over SSH counts like one
+ * while its connection lasts, because its terminal is on the user's computer.
  */
 function programsByTerminal(processes: readonly TerminalProcess[]): TerminalProcess[][] {
   const pidsOf = (isWanted: (process: TerminalProcess) => boolean) =>
@@ -40,16 +40,31 @@ function programsByTerminal(processes: readonly TerminalProcess[]): TerminalProc
   const servers = pidsOf(({ command }) => command === 'sshd' || command === 'sshd-session')
   const commands = pidsOf(({ parent }) => servers.has(parent))
   const terminals = new Map<number | string, TerminalProcess[]>()
+  const outer = groupsAboveForeground(processes)
   for (const process of processes) {
-    const { terminal, group, foreground, session, command, state } = process
-    const isInForeground = terminal === 0 ? commands.has(session) : group === foreground
-    if (!isInForeground || state === 'T' || WAITING.has(command)) continue
+    const { pid, terminal, group, foreground, session, command, state } = process
+    const counts =
+      terminal === 0 ? commands.has(session) : group === foreground || !outer.has(group)
+    if (!counts || state === 'T') continue
+    if (WAITING.has(command) && !(command === 'bash' && hasCountdown(pid))) continue
     const key = terminal || `ssh ${session}`
     const programs = terminals.get(key) ?? []
     programs.push(process)
     terminals.set(key, programs)
   }
   return [...terminals.values()]
+}
+
+/** Returns the process groups that have started the foreground of a terminal, such as that of `pixi shell`. They only wait for it. */
+function groupsAboveForeground(processes: readonly TerminalProcess[]): ReadonlySet<number> {
+  const byPid = new Map(processes.map((process) => [process.pid, process]))
+  const above = new Set(processes.filter(({ group, foreground }) => group === foreground))
+  // The loop adds to this set while it runs.
+  for (const { parent } of above) {
+    const process = byPid.get(parent)
+    if (process !== undefined) above.add(process)
+  }
+  return new Set([...above].map(({ group }) => group))
 }
 
 /** A prompt may have started a program that works in the background. */

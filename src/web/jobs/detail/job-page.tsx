@@ -19,6 +19,7 @@ import { Announcement, PageTitle, usePageHeading } from '../../shell/page.tsx'
 import { SectionTitle } from '../../shell/texts.ts'
 import { JobSign } from '../job-sign.tsx'
 import { JobWarnings } from '../job-warnings.tsx'
+import { jobOutcome } from '../../../jobs/job-outcome.ts'
 import { isStopping, describeJobState } from '../job-words.ts'
 import { KindIcon } from '../kind-icon.tsx'
 import { JobButtons } from './job-buttons.tsx'
@@ -96,9 +97,7 @@ function JobDeps({ job }: { job: JobView }): ReactNode {
 }
 
 function stateWord(job: JobView): string {
-  if (isStopping(job)) return 'Stopping'
-  const hasError = job.state === 'Finished' && (job.exitCode ?? 0) !== 0
-  return hasError ? `Finished with exit code ${job.exitCode}` : job.state
+  return isStopping(job) ? 'Stopping' : jobOutcome(job)
 }
 
 /** The output of a job, or the reason why there is none. */

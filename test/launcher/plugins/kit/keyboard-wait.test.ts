@@ -41,6 +41,13 @@ for (const [what, command, working] of [
   ['a question of a script', python('input()'), []],
   ['a program of any name that reads the keyboard', 'echo ready; exec tr a b', []],
   ['a prompt beside a thread that waits for another', thread('t.Event().wait()'), []],
+  [
+    'a shell with a program in the background',
+    `exec bash --norc -ic 'sleep 9h & echo ready; read'`,
+    ['sleep'],
+  ],
+  ['a countdown of the shell', `exec bash -c 'echo ready; read -t 30000; ./train'`, ['bash']],
+  ['a question of the shell', `exec bash -c 'echo ready; read; ./train'`, []],
   ['a delayed start', 'echo ready; sleep 9h; ./train', ['sleep']],
   ['a pipeline that begins at the keyboard', 'echo ready; cat | sleep 9h', ['cat', 'sleep']],
   ['a long query', python('import socket; a, b = socket.socketpair(); a.recv(1)'), ['python3']],

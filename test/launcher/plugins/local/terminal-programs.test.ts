@@ -27,7 +27,12 @@ for (const [what, processes, count] of [
   ['nothing', [], 0],
   ['an idle shell', [process('bash', 10, 10)], 0],
   ['a program in the foreground', [process('bash', 10, 11), process('sleep', 11, 11)], 1],
-  ['a program in the background', [process('bash', 10, 10), process('sleep', 11, 10)], 0],
+  ['a program in the background', [process('bash', 10, 10), process('sleep', 11, 10)], 1],
+  [
+    'a program that has started the shell',
+    [process('pixi', 10, 11), process('bash', 11, 11, { parent: 10 })],
+    0,
+  ],
   ['a stopped program', [process('bash', 10, 11), process('sleep', 11, 11, { state: 'T' })], 0],
   ['a program in a shell script', [process('bash', 11, 11), process('python3', 11, 11)], 1],
   ['an editor', [process('bash', 10, 11), process('vim', 11, 11)], 0],
