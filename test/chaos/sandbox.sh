@@ -15,6 +15,14 @@ mount --bind "$own/etc" /etc
 umask 022
 # No teardown removes the temporary files of the fixtures.
 export TMPDIR="$own"
+# With cgroup v1, a plugin freezes a job while it kills it. If the run ends just then, the job could never die.
+end_processes() {
+  kill -KILL -1 2>/dev/null || :
+  sed -n 's/^[0-9]*:freezer:\(.*atelier-jobs-.*\)/\1/p' /proc/[0-9]*/cgroup 2>/dev/null | while read -r cgroup; do
+    { echo THAWED >"/sys/fs/cgroup/freezer$cgroup/freezer.state"; } 2>/dev/null || :
+  done
+}
+trap end_processes EXIT
 # Not with exec, because this shell collects the processes whose parents were killed.
 "$@"
 exit
