@@ -7,6 +7,7 @@ import type { Log } from '../log.ts'
 import type { Api } from './api.ts'
 import { type AssetDeps, assetsElsewhere } from './assets-elsewhere.ts'
 import { manual } from './manual.ts'
+import { sandbox } from './sandbox.ts'
 import { errorMiddleware, genuineHops, ownOrigin } from './middleware.ts'
 import { type PageKeyDeps, type PageDeps, pages } from './pages.ts'
 
@@ -40,6 +41,7 @@ export function controlApp(deps: ControlDeps): Koa {
   app.use(ownOrigin())
   for (const middleware of api.middleware()) app.use(middleware)
   app.use(assetsElsewhere({ peerAssets, isFromPeer, clientOf }))
+  app.use(sandbox())
   app.use(manual({ webDirectory }))
   app.use(pages({ webDirectory }, { signIns, pageKeys }))
   return app

@@ -88,7 +88,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/database/write-watch.ts',
     'test/fixtures/postgres/replicated-database.ts',
   ],
-  files: ['src/api/files/', 'src/files/', 'src/web/files/'],
+  files: ['src/api/files/', 'src/api/sandbox.ts', 'src/files/', 'src/web/files/'],
   gpus: [
     'docs/administrators/gpus.md',
     'src/api/nodes/gpus.ts',

@@ -227,6 +227,7 @@ t.test('files are shown, and nothing in them runs', async (t) => {
   const complete = () => page.getByRole('heading', { name: 'Weather' }).waitFor()
   await checkPage(t, { screenshot, page, name: 'files-notebook', complete })
   await open('page.html')
+  await page.getByLabel('Show as').selectOption('text')
   await page.getByText('<script>alert(1)</script>').waitFor()
   await open('plot.svg')
   const picture = page.getByRole('img', { name: 'plot.svg' })

@@ -22,7 +22,7 @@ t.test('the extension decides how a file is shown', async (t) => {
     'table',
     'text',
     'text',
-    'text',
+    'page',
   ])
 })
 

@@ -1,4 +1,4 @@
-type View = 'picture' | 'notebook' | 'table' | 'markdown' | 'text'
+type View = 'picture' | 'notebook' | 'table' | 'markdown' | 'page' | 'text'
 
 const VIEWS: Readonly<Record<string, View>> = {
   avif: 'picture',
@@ -20,6 +20,8 @@ const VIEWS: Readonly<Record<string, View>> = {
   xlsm: 'table',
   xlsx: 'table',
   md: 'markdown',
+  htm: 'page',
+  html: 'page',
 }
 
 /** Returns how to show a file, by the extension of its name. Everything unknown may be text. */

@@ -4,7 +4,7 @@ import { extensionOf } from '../choose-view.ts'
 import styles from '../view.module.css'
 import { Code } from './code.tsx'
 
-/** Browsers take seconds to lay out more. Only notebooks are loaded beyond this length. */
+/** Browsers take seconds to lay out more. Only notebooks and HTML are loaded beyond this length. */
 const MAX_CHARACTERS = 2 ** 20
 
 /** A text as it is in the file. If it is cut, it ends with a whole line where possible, and with a mark. */

@@ -3,6 +3,7 @@ import { Suspense, useMemo, useState, type ReactNode } from 'react'
 import { formatBytes } from '../../../format/format-usage.ts'
 import { pageLater } from '../../../shell/load-later.tsx'
 import { NotLoaded, Placeholder, useFileQuery } from '../file-query.tsx'
+import { HtmlView } from '../html-view.tsx'
 import { Notes } from '../notes.tsx'
 import { MIB } from '../ranged-file.ts'
 import { extensionOf, chooseView } from '../choose-view.ts'
@@ -21,12 +22,18 @@ const MarkdownView = pageLater(async () => (await import('../notebook/rich-text.
 
 /** How much of a text or table is loaded. */
 const TEXT_BYTES = MIB
-/** A notebook can only be shown whole. */
-const NOTEBOOK_BYTES = 64 * MIB
+/** A notebook or an HTML page can only be shown whole. */
+const DOCUMENT_BYTES = 64 * MIB
 /** Extensions that spreadsheets and R also use for tables. */
 const MAYBE_TABLES = new Set(['txt', 'dat', 'data'])
 
-const FORMS = { table: 'Table', notebook: 'Notebook', markdown: 'Formatted', text: 'Raw text' }
+const FORMS = {
+  table: 'Table',
+  notebook: 'Notebook',
+  markdown: 'Formatted',
+  page: 'Page',
+  text: 'Raw text',
+}
 type Form = keyof typeof FORMS
 
 const ENCODING_CHOICES = Object.entries(ENCODINGS).map(([value, each]) => ({
@@ -41,7 +48,7 @@ interface Named {
 
 /** A file that may be text: a table, a notebook, Markdown, code or anything else. */
 export function TextFile({ path, name }: Named): ReactNode {
-  const most = chooseView(name) === 'notebook' ? NOTEBOOK_BYTES : TEXT_BYTES
+  const most = ['notebook', 'page'].includes(chooseView(name)) ? DOCUMENT_BYTES : TEXT_BYTES
   const query = useFileQuery(path, 'text', async (readPart) => {
     const { bytes, size } = await readPart({ from: 0, most })
     const start = { bytes, isWhole: bytes.length === size }
@@ -104,6 +111,7 @@ function Decoded({
             <Notes notes={notes} />
             {form === 'notebook' && <NotebookView text={decoded.text} path={path} name={name} />}
             {form === 'markdown' && <MarkdownView text={decoded.text} path={path} />}
+            {form === 'page' && <HtmlView text={decoded.text} name={name} />}
             {form === 'text' && <RawText start={decoded} name={name} />}
           </div>
         )}
@@ -116,6 +124,7 @@ function Decoded({
 function formsOf(name: string, { isWhole }: FileStart): readonly Form[] {
   const view = chooseView(name)
   if (view === 'table') return ['table', 'text']
-  if ((view === 'notebook' || view === 'markdown') && isWhole) return [view, 'text']
+  if ((view === 'notebook' || view === 'markdown' || view === 'page') && isWhole)
+    return [view, 'text']
   return MAYBE_TABLES.has(extensionOf(name)) ? ['text', 'table'] : ['text']
 }
