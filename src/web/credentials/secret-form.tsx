@@ -68,11 +68,17 @@ export function SecretForm({
           description={
             !isFile && value !== value.trim()
               ? 'The space or line break at its start or end is a part of the value.'
-              : 'It is visible until you save.'
+              : `It is visible until you save.${isFile ? '' : ' Shift+Enter adds a line.'}`
           }
           rows={3}
           value={value}
           onChange={({ target }) => setValue(target.value)}
+          onKeyDown={(event) => {
+            if (event.key !== 'Enter' || event.shiftKey || isFile || event.nativeEvent.isComposing)
+              return
+            event.preventDefault()
+            event.currentTarget.form?.requestSubmit()
+          }}
         />
         <Checkbox
           label="As a file"
