@@ -416,6 +416,7 @@ CREATE TABLE atelier.jobs (
   is_mailed boolean,
   image_digest text,
   is_peak_exact boolean,
+  results jsonb,
   PRIMARY KEY (id),
   CHECK (desired = ANY (ARRAY['running'::text, 'stopped'::text, 'killed'::text])),
   CHECK (kind = ANY (ARRAY['r'::text, 'python'::text, 'shell'::text, 'notebook'::text, 'report'::text, 'command'::text])),

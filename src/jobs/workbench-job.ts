@@ -61,6 +61,20 @@ export interface JobRequest {
   readonly webhook: string | null
   /** Missing if the job asks for none of this. */
   readonly notify?: Notify
+  /** Missing for the defaults. */
+  readonly results?: Results | undefined
+}
+
+export const HTML_FORMS = ['with-code', 'without-code'] as const
+
+/** What a notebook or report does with its results. */
+export interface Results {
+  /** Absolute path; missing for the folder of the document. */
+  readonly folder?: string | undefined
+  /** Set if a notebook also produces HTML, which its readers then get. */
+  readonly html?: (typeof HTML_FORMS)[number] | undefined
+  /** The number of runs whose results a schedule keeps; missing for all. */
+  readonly keep?: number | undefined
 }
 
 /** What a job sends at its end. */
@@ -69,6 +83,8 @@ export interface Notify {
   readonly mail?: boolean | undefined
   /** The addresses that get its report or notebook if it succeeds. */
   readonly documentTo?: readonly string[] | undefined
+  /** The files that these readers also get if the job has written them: shell patterns, from its working directory. */
+  readonly files?: readonly string[] | undefined
   readonly webhookFormat?: WebhookFormat | undefined
 }
 

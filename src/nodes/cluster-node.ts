@@ -14,8 +14,12 @@ export const PROTOCOL = 1
  * - 1: release 0.4.0
  * - 2: the node records its level
  * - 3: the node gives a retiring node no work
+ * - 4: the node knows the `results` of jobs, and their files for readers
  */
-export const PROTOCOL_LEVEL = 3
+export const PROTOCOL_LEVEL = 4
+
+/** The level that all nodes need before a job may choose its results. An older node would mail a notebook with its code. */
+export const RESULTS_LEVEL = 4
 
 /** The level that all nodes need before one may retire. */
 export const RETIREMENT_LEVEL = 3

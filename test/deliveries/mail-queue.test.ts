@@ -39,7 +39,10 @@ async function site(t: Test, settings: object = {}, options?: SMTPServerOptions)
     outbox,
     live,
     isLocked: (user) => user === 'locked',
-    readDocument: async () => ({ filename: 'a.html', content: DOCUMENT }),
+    readDocument: async () => ({
+      attachments: [{ filename: 'a.html', content: DOCUMENT }],
+      unwritten: [],
+    }),
     log: silent,
   })
   /** Lets this time pass for the queue, and sends what is due. */

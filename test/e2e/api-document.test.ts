@@ -228,6 +228,10 @@ t.test('the API matches its OpenAPI document', async (t) => {
       ...schedule,
       body: { missed: 'once', request: { args: ['a'] } },
     })
+    await call('listSchedulesWithoutFile')
+    await call('moveSchedulePaths', {
+      body: { moves: [{ from: script, to: '/a' }], preview: true },
+    })
     const run = await call('runSchedule', schedule)
     await call('listWebhookDeliveries', { id: (JSON.parse(run.text) as { id: string }).id })
     t.equal((await call('removeSchedule', schedule)).status, 204)

@@ -23,6 +23,8 @@ t.test('values get the types of their defaults, and stay data', async (t) => {
     ['g = None', 'g=exit()', "g = 'exit()'"],
     ['h: str = None', 'h=1', "h = '1'"],
     ['i = None', 'i=false', 'i = False'],
+    ['k: str | None = "x"', 'k=None', 'k = None'],
+    ['l = "x"', 'l=None', "l = 'None'"],
     ['j = list("ab")', 'j=[1]', 'j = [1]'],
   ] as const
   const notebook = parameterNotebook(cases.map(([line]) => line).join('\n'))
@@ -44,10 +46,14 @@ t.test('an unknown name, a wrong type and a missing tag are refused', async (t) 
 t.test(
   'a range of R is a vector, and a text in place of a computed default causes a warning',
   async (t) => {
-    const notebook = parameterNotebook('years <- 2020:2022\nday <- Sys.Date()', '', 'R')
+    const notebook = parameterNotebook(
+      'years <- 2020:2022\nsizes <- c(1, 2)\nday <- Sys.Date()',
+      '',
+      'R',
+    )
     t.match(
-      await cellOf(t, notebook, 'years=[2023]', 'day=2026-06-01'),
-      /c\(2023L\)\nday = "2026-06-01"\n.*Warning: The parameter day/,
+      await cellOf(t, notebook, 'years=[2023]', 'sizes=[100000, null]', 'day=2026-06-01'),
+      /c\(2023L\)\nsizes = c\(100000, NA\)\nday = "2026-06-01"\n.*Warning: The parameter day/,
     )
   },
 )

@@ -85,6 +85,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/proxy/': ['mounts', 'network'],
   'long/recovery/': ['systemd', 'network', 'ssh'],
   'long/reports/like-papermill': ['r'],
+  'long/reports/results': ['r', 'knitting'],
   'long/rstudio/cluster': ['slurm'],
   'long/rstudio/everyday': ['knitting', 'webApps'],
   'long/rstudio/open-ports': ['accounts', 'ss'],

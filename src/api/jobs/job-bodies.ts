@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { TEXT_BYTES } from '../../jobs/requests/submitted-text.ts'
-import { JOB_KINDS } from '../../jobs/workbench-job.ts'
+import { MAX_READER_FILES } from '../../jobs/mail/reader-files.ts'
+import { HTML_FORMS, JOB_KINDS } from '../../jobs/workbench-job.ts'
 import { describedAs } from '../json-schemas.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'
 import { lineOfText } from '../request-fields.ts'
@@ -12,7 +13,7 @@ const text = (most: number) =>
     .max(most)
     .regex(/^[^\0]*$/, 'must not contain NUL')
 
-const path = z
+export const absolutePath = z
   .string()
   .max(4096)
   .regex(/^\/[^\0]*$/, 'must be an absolute path')
@@ -21,7 +22,7 @@ const choice = (what: string) => text(1000).min(1).nullable().default(null).desc
 const KIND =
   'Kind of the script. Default: detected from the extension (.R, .py, .sh, .bash, .sbatch, .slurm, .ipynb, .qmd, .Rmd).'
 
-const script = path.describe('Path of the script to run.')
+const script = absolutePath.describe('Path of the script to run.')
 const command = text(200).min(1).describe('Name of an allowed command to run.')
 const ofScript = {
   kernel: z
@@ -45,6 +46,13 @@ export const notifyFields = z.strictObject({
     .max(50)
     .optional()
     .describe('The addresses that get the report or notebook if the job succeeds.'),
+  files: z
+    .array(lineOfText(1000).min(1))
+    .max(MAX_READER_FILES)
+    .optional()
+    .describe(
+      'Files that these readers also get, if the job has written them. A path may be relative to the working directory, and may have the patterns of a shell.',
+    ),
   webhookFormat: z
     .enum(WEBHOOK_FORMATS)
     .optional()
@@ -52,6 +60,20 @@ export const notifyFields = z.strictObject({
       'What the webhook gets: the job as JSON, which is the default, or a message for a chat service.',
     ),
 })
+
+export const resultFields = {
+  folder: absolutePath.describe('Where the job stores its result. Default: beside the document.'),
+  html: z
+    .enum(HTML_FORMS)
+    .describe('Makes a notebook also produce HTML, which its readers get instead of the notebook.'),
+  keep: z
+    .int()
+    .min(1)
+    .max(1000)
+    .describe(
+      'The number of runs whose results a schedule keeps. Default: all. Other jobs remove nothing.',
+    ),
+}
 
 const common = {
   name: lineOfText(100)
@@ -66,7 +88,7 @@ const common = {
     .record(z.string().regex(/^[A-Za-z_][A-Za-z0-9_]{0,254}$/), text(32_768))
     .default({})
     .describe('Environment variables. The API never returns their values.'),
-  workingDirectory: path
+  workingDirectory: absolutePath
     .nullable()
     .default(null)
     .describe('Default: the folder of the script, or your home directory.'),
@@ -82,6 +104,14 @@ const common = {
     .default(null)
     .describe('The URL to notify when the job has ended; null for none.'),
   notify: notifyFields.optional().describe('What the job sends at its end.'),
+  results: z
+    .strictObject({
+      folder: resultFields.folder.nullish(),
+      html: resultFields.html.nullish(),
+      keep: resultFields.keep.nullish(),
+    })
+    .optional()
+    .describe('What a notebook or report does with its result. Null stands for the default.'),
 }
 
 /**

@@ -14,7 +14,7 @@ import { resourceOptions } from '../../sessions/resource-options.ts'
 import { type ClusterOutlook, NO_OUTLOOK, outlookFields } from '../sessions/cluster-outlook.ts'
 import { directiveResponse } from './job-directives.ts'
 import { plainName } from '../../jobs/requests/job-variables.ts'
-import { notifyFields } from './job-bodies.ts'
+import { notifyFields, resultFields } from './job-bodies.ts'
 
 export const jobResponse = z
   .object({
@@ -96,6 +96,11 @@ export const jobResponse = z
       .object(notifyFields.shape)
       .optional()
       .describe('What it sends at its end; missing for nothing.'),
+    results: z
+      .object(resultFields)
+      .partial()
+      .optional()
+      .describe('What it does with its result; missing for the defaults.'),
     version: z.int().describe('Increases with every change.'),
     reachable: z.boolean().describe("False while the job's node does not respond."),
   })

@@ -5,6 +5,7 @@ import type { JobRequest } from '../../jobs/workbench-job.ts'
 import {
   type ExpectedPrograms,
   missingKernelSchema,
+  parametersSchema,
 } from '../../jobs/requests/expected-programs.ts'
 import type { Api } from '../api.ts'
 import type { JobHolderDeps } from '../middleware.ts'
@@ -46,6 +47,9 @@ const previewPrograms = {
         missingKernel: missingKernelSchema
           .optional()
           .describe('Set if the server lacks the kernel that the notebook names.'),
+        parameters: parametersSchema
+          .optional()
+          .describe('Those of a notebook or report; missing if they are unknown.'),
       }),
     },
   },

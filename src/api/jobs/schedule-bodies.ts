@@ -59,7 +59,7 @@ export const changeScheduleBody = z
   .meta({
     id: 'ChangeSchedule',
     description:
-      'The fields to change. Omitted fields keep their values, also within `request` and its `environment` and `notify`.',
+      'The fields to change. Omitted fields keep their values, also within `request` and its `environment`, `notify` and `results`.',
   })
 
 /** The fields of a job without their defaults, which would overwrite existing values. */

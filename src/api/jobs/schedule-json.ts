@@ -33,6 +33,7 @@ export const scheduleResponse = z
         profile: true,
         webhook: true,
         notify: true,
+        results: true,
       })
       .describe('The job that runs each time.'),
     pythonEnvironment: optionalText.describe(

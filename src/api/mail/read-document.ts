@@ -1,9 +1,18 @@
+import { basename } from 'node:path'
 import type { Audit } from '../../audit/audit-event.ts'
 import type { ReadDocument } from '../../deliveries/mail/deliver-mail.ts'
-import { findDocument } from '../../jobs/requests/job-result.ts'
+import type { Attachment } from '../../deliveries/mail/smtp.ts'
+import {
+  findReaderFiles,
+  MAX_READER_FILES,
+  type WrittenFile,
+} from '../../jobs/mail/reader-files.ts'
+import { findDocument, hasDocument } from '../../jobs/requests/job-result.ts'
 import type { JobStore } from '../../jobs/job-store.ts'
+import type { WorkbenchJob } from '../../jobs/workbench-job.ts'
 import { folderResponse } from '../files/file-json.ts'
 import { type FileServers, filesUnavailable } from '../files/file-servers.ts'
+import { runInHelper } from '../files/run-in-helper.ts'
 import type { ScheduleStore } from '../../jobs/schedules/schedule-store.ts'
 
 const FIRST_PAGE = { offset: 0, limit: 20, sort: 'name', descending: false, hidden: true }
@@ -16,47 +25,74 @@ interface DocumentDeps {
   readonly jobs: Pick<JobStore, 'get'>
   readonly schedules: Pick<ScheduleStore, 'get'>
   readonly fileServers: Pick<FileServers, 'request' | 'open'>
+  readonly homeOf: (user: string) => Promise<string>
   readonly audit: Audit
 }
 
-/** Returns a function that reads the document of a job as its user. The audit log counts that as a download. */
-export function documentReader({
-  jobs,
-  schedules,
-  fileServers,
-  audit,
-}: DocumentDeps): ReadDocument {
+/** Returns a function that reads the document and the named files of a job as its user. The audit log counts that as downloads. */
+export function documentReader(deps: DocumentDeps): ReadDocument {
+  const { jobs, schedules, fileServers, homeOf, audit } = deps
+  const runAs = runInHelper(fileServers, { name: 'reader-files', limit: READ_MS })
   return async ({ user, job: id, reader }, maxBytes) => {
     const job = await jobs.get(id)
     if (job?.user !== user) return 'missing'
     const schedule = job.schedule === null ? undefined : await schedules.get(job.schedule)
     if (schedule && !schedule.request.notify?.documentTo?.includes(reader)) return 'removed reader'
-    const entry = await findDocument(job, async (query) => {
-      const { entries } = await fileServers.request(user, folderResponse, {
-        operation: 'list',
-        ask: { ...FIRST_PAGE, ...query },
-      })
-      // No job leaves a link, and its target may be private.
-      return entries.filter(({ link }) => !link)
-    })
-    if (entry === undefined) return 'missing'
-    if (Date.parse(entry.modifiedAt) > Number(job.endedAt) + CLOCKS_MS) return 'changed'
-    if (entry.size > maxBytes) return 'too large'
-    const { body } = await fileServers.open(user, { operation: 'read', ask: { path: entry.path } })
-    const timer = setTimeout(() => body.destroy(filesUnavailable()), READ_MS)
-    body.once('close', () => clearTimeout(timer))
-    const chunks: Buffer[] = []
-    let bytes = 0
-    for await (const chunk of body as AsyncIterable<Buffer>) {
-      bytes += chunk.length
-      if (bytes > maxBytes) return 'too large'
-      chunks.push(chunk)
+    const named = await findReaderFiles(runAs, job, await homeOf(user))
+    if (named.hasEndedEarly) return 'ended early'
+    const document = hasDocument(job.kind) ? await documentOf(deps, job) : []
+    if (document === undefined) return 'missing'
+    const files = [...document, ...named.written.filter(({ path }) => path !== document[0]?.path)]
+    if (files.length === 0) return 'unwritten'
+    if (named.written.length > MAX_READER_FILES) return 'too many'
+    if (files.some(({ modifiedAt }) => modifiedAt > Number(job.endedAt) + CLOCKS_MS))
+      return 'changed'
+    if (files.reduce((sum, { size }) => sum + size, 0) > maxBytes) return 'too large'
+    const signal = AbortSignal.timeout(READ_MS)
+    const attachments: Attachment[] = []
+    let bytesLeft = maxBytes
+    for (const { path } of files) {
+      const content = await readFile(deps, { user, path, maxBytes: bytesLeft, signal })
+      if (content === undefined) return 'too large'
+      bytesLeft -= content.length
+      const details = { path, bytes: content.length, mailedTo: reader }
+      audit.record({ action: 'file.downloaded', user, details })
+      attachments.push({ filename: basename(path).replace(`.${id}.`, '.'), content })
     }
-    audit.record({
-      action: 'file.downloaded',
-      user,
-      details: { path: entry.path, bytes, mailedTo: reader },
-    })
-    return { filename: entry.name.replace(`.${id}.`, '.'), content: Buffer.concat(chunks) }
+    return { attachments, unwritten: named.unwritten }
   }
+}
+
+async function documentOf(
+  { fileServers }: DocumentDeps,
+  job: WorkbenchJob,
+): Promise<readonly [WrittenFile] | undefined> {
+  const entry = await findDocument(job, async (query) => {
+    const { entries } = await fileServers.request(job.user, folderResponse, {
+      operation: 'list',
+      ask: { ...FIRST_PAGE, ...query },
+    })
+    // No job leaves a link, and its target may be private.
+    return entries.filter(({ link }) => !link)
+  })
+  return entry && [{ path: entry.path, size: entry.size, modifiedAt: Date.parse(entry.modifiedAt) }]
+}
+
+/** Returns undefined if the file is larger than `maxBytes`. */
+async function readFile(
+  { fileServers }: DocumentDeps,
+  request: { user: string; path: string; maxBytes: number; signal: AbortSignal },
+): Promise<Buffer | undefined> {
+  const { user, path, maxBytes, signal } = request
+  if (signal.aborted) throw filesUnavailable()
+  const { body } = await fileServers.open(user, { operation: 'read', ask: { path } })
+  signal.addEventListener('abort', () => body.destroy(filesUnavailable()))
+  const chunks: Buffer[] = []
+  let bytes = 0
+  for await (const chunk of body as AsyncIterable<Buffer>) {
+    bytes += chunk.length
+    if (bytes > maxBytes) return undefined
+    chunks.push(chunk)
+  }
+  return Buffer.concat(chunks)
 }

@@ -32,7 +32,16 @@ const scheduleBody = z.looseObject({
     script: z.string().nullable(),
     command: z.string().nullable(),
     python: z.string().nullish(),
-    notify: z.looseObject({ documentTo: z.array(z.string()).optional() }).optional(),
+    notify: z
+      .looseObject({
+        documentTo: z.array(z.string()).optional(),
+        files: z.array(z.string()).optional(),
+      })
+      .optional(),
+    results: z
+      .looseObject({ folder: z.string(), html: z.string(), keep: z.number() })
+      .partial()
+      .optional(),
   }),
   pythonEnvironment: z.string().optional(),
 })
@@ -51,6 +60,15 @@ export class OwnSchedules extends ApiCalls {
   async list(): Promise<readonly OwnSchedule[]> {
     const answer = await this.client.request('GET', '/api/v1/schedules')
     return z.object({ items: z.array(scheduleBody) }).parse(answer).items
+  }
+
+  /** Returns the ids of the schedules whose file is missing. Nodes up to release 0.4.0 name none. */
+  async withoutFile(): Promise<readonly string[]> {
+    const named = z.object({ items: z.array(z.object({ id: z.string() })).default([]) })
+    const answer = await this.client
+      .request('GET', '/api/v1/schedule-paths/missing')
+      .catch(() => ({}))
+    return named.parse(answer).items.map(({ id }) => id)
   }
 
   /** Returns when the user's schedules stop without a new sign-in at the identity provider; null if they do not. */

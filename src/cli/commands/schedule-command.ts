@@ -72,12 +72,16 @@ export function scheduleCommand(context: CliContext): Command {
     one('edit', {
       summary: 'change a schedule',
       description:
-        'Changes a schedule. Options that you omit stay unchanged. --send-to replaces all readers.',
+        'Changes a schedule. Options that you omit stay unchanged. --send-to replaces all readers, and --send-file all their files.',
       examples: [['atelier schedule edit report --cron "0 7 * * *"', 'runs at 7:00 from now on']],
     }),
   )
     .option('--no-mail', 'send you no mail after each run')
-    .option('--no-send-to', 'remove all readers')
+    .option('--no-send-to', 'remove all readers and their files')
+    .option('--no-send-file', 'send the readers no further files')
+    .option('--no-results', 'store results in the directory of the file')
+    .option('--no-html', 'make no HTML')
+    .option('--no-keep', 'keep all results')
     .action((wanted: string, options: Options & EditOptions) =>
       editSchedule(context, wanted, options),
     )
@@ -131,6 +135,11 @@ function withChoices(command: Command): Command {
     )
     .option('--time-zone <zone>', `the time zone, such as Europe/Berlin${unless("this machine's")}`)
     .option('--name <name>', 'a name for the schedule')
+    .option(
+      '--keep <count>',
+      `keep the results of only this many runs of a notebook or report${unless('all')}`,
+      Number,
+    )
     .addOption(
       new Option(
         '--missed <rule>',

@@ -19,8 +19,12 @@ export interface JobOptions extends VariableOptions {
   readonly webhook?: string
   readonly webhookFormat?: string
   readonly mail?: boolean
-  /** False removes all readers of a schedule. */
+  // False removes the value from a schedule.
   readonly sendTo?: readonly string[] | false
+  readonly sendFile?: readonly string[] | false
+  readonly results?: string | false
+  readonly html?: string | false
+  readonly keep?: number | false
 }
 
 export interface NewJobOptions extends JobOptions, ResourceFlags {
@@ -58,12 +62,24 @@ export function toJobBody(context: CliContext, wanted: JobArguments<NewJobOption
 /** Returns the fields of a request for those of the options that were given. */
 export function toJobFields(context: CliContext, options: Options & JobOptions) {
   const { kernel, python, r, workdir, webhook, webhookFormat, mail, sendTo, env, secret } = options
-  const notify = withoutMissing({ mail, webhookFormat, documentTo: sendTo === false ? [] : sendTo })
+  const { sendFile = sendTo === false ? false : undefined, results: folder, html, keep } = options
+  const notify = withoutMissing({
+    mail,
+    webhookFormat,
+    documentTo: sendTo === false ? [] : sendTo,
+    files: sendFile === false ? [] : sendFile,
+  })
+  const results = {
+    ...(folder !== undefined && { folder: folder ? pathOnServer(context, options, folder) : null }),
+    ...(html !== undefined && { html: html || null }),
+    ...(keep !== undefined && { keep: keep === false ? null : keep }),
+  }
   return {
     ...withoutMissing({ kernel, python, r, webhook }),
     ...(workdir !== undefined && { workingDirectory: pathOnServer(context, options, workdir) }),
     ...((env ?? secret) && { environment: readEnvironmentOptions(options, context.environment) }),
     ...(Object.keys(notify).length > 0 && { notify }),
+    ...(Object.keys(results).length > 0 && { results }),
   }
 }
 

@@ -18,7 +18,7 @@ import {
   SUBMIT_MS,
   type JobArguments,
 } from './job-body.ts'
-import { decidingRun, successCount } from '../../jobs/schedules/last-runs.ts'
+import { decidingRun, FILE_MISSING, successCount } from '../../jobs/schedules/last-runs.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
 
@@ -59,6 +59,7 @@ export async function listSchedules(context: CliContext, options: Options): Prom
   const schedules = await own(context, options)
   const items = await schedules.list()
   const warnings = await Promise.all(items.map((each) => schedules.lastWarnings(each)))
+  const missing = items.length > 0 ? await schedules.withoutFile() : []
   const rows = items.map(
     ({ id, name, cron, timeZone, nextAt, enabled, lastProblem, lastRuns }, index) => [
       id,
@@ -67,7 +68,9 @@ export async function listSchedules(context: CliContext, options: Options): Prom
       timeZone,
       enabled ? timeOrNever(nextAt) : 'paused',
       lastRuns ? successCount(lastRuns) : '',
-      withWarnings(lastProblem ?? decidingRun(lastRuns)?.problem ?? null, warnings[index]),
+      missing.includes(id)
+        ? FILE_MISSING
+        : withWarnings(lastProblem ?? decidingRun(lastRuns)?.problem ?? null, warnings[index]),
     ],
   )
   const text =
@@ -86,7 +89,11 @@ export async function showSchedule(
   const schedules = await own(context, options)
   const schedule = await schedules.find(wanted)
   const { id, name, cron, timeZone, missed, overlap, request, lastJob, lastRuns = [] } = schedule
-  const lastProblem = schedule.lastProblem ?? decidingRun(lastRuns)?.problem ?? null
+  const lastProblem = (await schedules.withoutFile()).includes(id)
+    ? FILE_MISSING
+    : (schedule.lastProblem ?? decidingRun(lastRuns)?.problem ?? null)
+  const { folder, html, keep } = request.results ?? {}
+  const files = request.notify?.files?.join(', ')
   const readers = request.notify?.documentTo?.join(', ')
   const python = request.python ?? schedule.pythonEnvironment
   const facts = {
@@ -94,7 +101,11 @@ export async function showSchedule(
     name,
     runs: request.script ?? request.command ?? '',
     ...(python && { python }),
+    ...(folder && { results: folder }),
+    ...(html && { html }),
+    ...(keep && { keep }),
     ...(readers && { readers }),
+    ...(files && { files }),
     cron: `${cron} (${timeZone})`,
     next: schedule.enabled ? timeOrNever(schedule.nextAt) : 'paused',
     last: timeOrNever(schedule.lastAt ?? lastRuns.find(({ job }) => job !== null)?.at ?? null),

@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander'
 import { WEBHOOK_FORMATS } from '../../deliveries/webhooks/chat-message.ts'
+import { HTML_FORMS } from '../../jobs/workbench-job.ts'
 
 /** Returns `--id-only`, for the commands that submit a job. */
 export function idOnlyOption(): Option {
@@ -45,6 +46,16 @@ export function withJobOptions(command: Command): Command {
       oneMore,
     )
     .option('--workdir <directory>', 'the working directory (default: the directory of the file)')
+    .option(
+      '--results <directory>',
+      'where a notebook or report stores its result (default: the directory of the file)',
+    )
+    .addOption(
+      new Option(
+        '--html <form>',
+        'also make HTML of a notebook, which its readers then get',
+      ).choices(HTML_FORMS),
+    )
     .option('--webhook <url>', 'the URL that Atelier notifies when the job ends')
     .addOption(
       new Option(
@@ -55,7 +66,12 @@ export function withJobOptions(command: Command): Command {
     .option('--mail', 'send you a mail when the job ends')
     .option(
       '--send-to <address>',
-      'mail the report or notebook to this reader if the job succeeds; repeatable',
+      'mail the report, notebook or files to this reader if the job succeeds; repeatable',
+      oneMore,
+    )
+    .option(
+      '--send-file <path>',
+      'a file or quoted pattern, from the working directory, that the readers get if the job has written it; repeatable',
       oneMore,
     )
 }

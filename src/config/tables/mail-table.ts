@@ -81,7 +81,7 @@ export const mailTable = z
       }),
     document_limit_mib: z.int().min(1).max(50).default(7).register(KEY_FACTS, {
       description:
-        'The largest document that Atelier attaches. The mail is about 1.4 times as large.',
+        'The most that Atelier attaches to one mail. The mail is about 1.4 times as large.',
       unit: 'MiB',
       reloadable: true,
     }),

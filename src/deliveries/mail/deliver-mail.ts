@@ -28,14 +28,23 @@ const WAITS = [
 
 const WITHHELD = {
   missing: 'The job has left no document, or it was moved or deleted.',
-  changed: 'The document was changed after the end of the job.',
+  unwritten: 'The job has written none of the files for its readers.',
+  'too many': 'The job has written more files for its readers than one mail may have.',
+  changed: 'A file was changed after the end of the job.',
+  'ended early': 'The notebook ended early, so it has nothing to send.',
   'removed reader': 'The reader was removed from the schedule.',
 } as const
+
+interface Documents {
+  readonly attachments: readonly Attachment[]
+  /** The names of the files that the job should have written. */
+  readonly unwritten: readonly string[]
+}
 
 export type ReadDocument = (
   mail: { user: string; job: string; reader: string },
   maxBytes: number,
-) => Promise<Attachment | keyof typeof WITHHELD | 'too large'>
+) => Promise<Documents | keyof typeof WITHHELD | 'too large'>
 
 interface MailDeps {
   readonly store: QueueStore<MailDelivery>
@@ -59,8 +68,8 @@ export function mailQueue(deps: MailDeps): DeliveryQueue<MailDelivery> {
     store,
     attempt: (mail, signal) => unlessAborted(attempt(deps, mail), signal),
     async beforeGivingUp({ id, user, job, reader, subject }, problem) {
-      if (reader === null) return
-      const lines = [`${reader} did not get the document. ${problem}`]
+      if (reader === null || problem === WITHHELD['ended early']) return
+      const lines = [`${reader} did not get all that the job should send. ${problem}`]
       await outbox.add({
         occasion: id,
         user,
@@ -93,20 +102,23 @@ async function sendDocument(
   const problem = readerProblem(message.to, config)
   if (problem !== undefined) return refusal(problem)
   const limit = config.mail.document_limit_mib
-  const attachment = await readDocument(source, limit * MIB).catch((error: unknown) =>
+  const documents = await readDocument(source, limit * MIB).catch((error: unknown) =>
     asAtelierError(error),
   )
-  if (attachment instanceof AtelierError)
-    return { status: null, problem: `The document cannot be read. ${attachment.message}` }
-  if (attachment !== 'too large') {
-    if (typeof attachment === 'string') return refusal(WITHHELD[attachment])
-    const { isTooLarge, ...sent } = await sendMail(config, { ...message, attachment })
-    if (!isTooLarge) return sent
+  if (documents instanceof AtelierError)
+    return { status: null, problem: `The document cannot be read. ${documents.message}` }
+  if (documents !== 'too large') {
+    if (typeof documents === 'string') return refusal(WITHHELD[documents])
+    const { attachments, unwritten } = documents
+    const lack = unwritten.length > 0 && `The job did not write ${unwritten.join(', ')}.`
+    const text = lack ? `${message.text}\n\n${lack}` : message.text
+    const { isTooLarge, ...sent } = await sendMail(config, { ...message, text, attachments })
+    if (!isTooLarge) return lack && sent.problem === null ? refusal(lack) : sent
   }
-  const why = `The document is larger than ${attachment === 'too large' ? `${limit} MiB` : 'the mail server allows'}, so it is not attached.`
+  const why = `The results are larger than ${documents === 'too large' ? `${limit} MiB` : 'the mail server allows'}, so they are not attached.`
   const sent = await send(config, {
     ...message,
-    text: `${message.text}\n\n${why} Ask ${source.user} for it.`,
+    text: `${message.text}\n\n${why} Ask ${source.user} for them.`,
   })
   return sent.problem === null ? refusal(why) : sent
 }

@@ -18,13 +18,13 @@ export interface Message {
   readonly date: Date
   readonly subject: string
   readonly text: string
-  readonly attachment?: Attachment | undefined
+  readonly attachments?: readonly Attachment[]
 }
 
 /** Hands a mail to the SMTP server. Never throws. */
 export async function sendMail(
   config: Pick<Config, 'mail' | 'site'>,
-  { id, attachment, ...message }: Message,
+  { id, attachments = [], ...message }: Message,
 ): Promise<Attempt & { readonly isTooLarge: boolean }> {
   const { from = '' } = config.mail
   try {
@@ -39,7 +39,7 @@ export async function sendMail(
       messageId: `<${id}@${from.split('@')[1]}>`,
       // Keeps out-of-office replies away (RFC 3834).
       headers: { 'Auto-Submitted': 'auto-generated' },
-      attachments: attachment ? [{ ...attachment, contentTransferEncoding: 'base64' }] : [],
+      attachments: attachments.map((file) => ({ ...file, contentTransferEncoding: 'base64' })),
     })
     return { status: 250, problem: null, isTooLarge: false }
   } catch (error) {

@@ -15,12 +15,13 @@ find_rstudio_tools() {
     if [ -x "$rstudio_tools/quarto" ]; then return 0; fi
   done
   rstudio_tools=$rstudio_build/env/bin
-  # shellcheck disable=SC2034 # For the caller.
   pandoc_folder=$rstudio_tools
 }
 
 add_quarto() {
   find_rstudio_tools
+  # As in RStudio, rmarkdown finds pandoc by this variable.
+  if [ -x "$pandoc_folder/pandoc" ] && ! command -v pandoc >/dev/null; then export RSTUDIO_PANDOC="${RSTUDIO_PANDOC:-$pandoc_folder}"; fi
   if [ -z "${ATELIER_DIRECTORY:-}" ] || [ ! -x "$rstudio_tools/quarto" ] || command -v quarto >/dev/null; then return 0; fi
   # Most jobs do not need it, so they must also start on a full disk.
   { [ -d "$ATELIER_DIRECTORY/bin" ] || mkdir -p -- "$ATELIER_DIRECTORY/bin"; } 2>/dev/null || return 0

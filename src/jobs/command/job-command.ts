@@ -8,6 +8,7 @@ import { type AllowedCommands, allowedWords } from '../requests/allowed-commands
 import { programsFile, programsMark } from './job-programs.ts'
 import { batchFilesScript, fileScript, notebookScript } from './job-scripts.ts'
 import type { JobRequest, WorkbenchJob } from '../workbench-job.ts'
+import { recordFilesScript } from '../mail/reader-files.ts'
 import type { Variables } from '../requests/job-variables.ts'
 
 /**
@@ -61,7 +62,14 @@ export interface JobContext {
  * become part of a shell program. Throws COMMAND_UNKNOWN or BAD_REQUEST for a command that is not
  * allowed, and IDE_MISSING for a notebook without Jupyter.
  */
-export function jobCommand(
+export function jobCommand(job: CommandedJob, context: JobContext): JobCommand {
+  const command = plainCommand(job, context)
+  const script = recordFilesScript(job)
+  if (script === undefined) return command
+  return { ...command, exe: '/bin/sh', args: ['-c', script, 'job', command.exe, ...command.args] }
+}
+
+function plainCommand(
   job: CommandedJob,
   {
     home,
@@ -92,6 +100,9 @@ export function jobCommand(
     schedule: job.schedule ?? undefined,
     ignoresFirstLine: job.schedule != null && job.followsFirstLine !== true,
     kernel: job.kernel,
+    id,
+    results: job.results,
+    hasReaders: job.notify?.documentTo !== undefined,
     batch,
     // A schedule keeps an environment of the server, which means nothing in an image.
     kept: job.imageDigest === undefined ? (job.keptEnvironment ?? '') : '',

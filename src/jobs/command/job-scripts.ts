@@ -9,6 +9,7 @@ import type { Program } from '../../ides/ide.ts'
 import { programText, type ShellValues, withValues } from '../../system/program-text.ts'
 import { HEAD_BYTES } from '../batch/directives.ts'
 import type { BatchFiles, JobBatch } from '../batch/job-batch.ts'
+import type { Results } from '../workbench-job.ts'
 
 const SCRIPTS = {
   r: programText(new URL('../scripts/r-job.sh', import.meta.url)),
@@ -30,6 +31,7 @@ const PROGRAMS = {
     GIVEN_BASH_PRELUDE: programText(new URL('../scripts/bash-prelude.sh', import.meta.url)),
   },
 } as const
+const AFTER_RESULTS = programText(new URL('../scripts/after-results.sh', import.meta.url))
 const BATCH_FILES = programText(new URL('../scripts/batch-files.sh', import.meta.url))
 const NOTEBOOK = programText(new URL('../scripts/notebook-job.sh', import.meta.url))
 const NOTEBOOK_PARAMETERS = programText(
@@ -47,6 +49,9 @@ const R_KERNEL = [
 ]
 
 export interface JobEnvironment extends EnvironmentContext {
+  readonly id?: string
+  readonly results?: Results | undefined
+  readonly hasReaders?: boolean
   /** The path of the environment that the job's schedule keeps. */
   readonly kept?: string
   /** True if the job's schedule is older than kept environments; see released-environment.sh. */
@@ -67,7 +72,12 @@ export interface JobEnvironment extends EnvironmentContext {
 
 /** Returns the sh script that runs a file of this kind. $1 is the file, followed by its arguments. */
 export function fileScript(kind: keyof typeof SCRIPTS, context: JobEnvironment): string {
-  return withValues(SCRIPTS[kind], { ...jobValues(context), ...PROGRAMS[kind], GIVEN_KIND: kind })
+  return withValues(SCRIPTS[kind], {
+    ...jobValues(context),
+    ...PROGRAMS[kind],
+    ...(kind === 'report' && resultValues(context)),
+    GIVEN_KIND: kind,
+  })
 }
 
 /** Returns the sh script that runs the notebook $1 with this Jupyter. Its parameters follow as NAME=VALUE. */
@@ -77,7 +87,11 @@ export function notebookScript(
 ): string {
   return withValues(NOTEBOOK, {
     ...jobValues(context),
+    ...resultValues(context),
     GIVEN_KIND: 'notebook',
+    GIVEN_JOB: context.id ?? '',
+    GIVEN_HTML: context.results?.html ?? '',
+    GIVEN_HAS_READERS: context.hasReaders ? 'yes' : '',
     // An update may remove the build in `words` while the job waits.
     GIVEN_JUPYTER: join(binDirectory ?? dirname(words[0]), basename(words[0])),
     GIVEN_JUPYTER_PYTHON: binDirectory === null ? '' : join(binDirectory, 'python3'),
@@ -96,6 +110,23 @@ export function batchFilesScript({ input, output, error, append }: BatchFiles): 
     GIVEN_ERROR: error,
     GIVEN_APPEND: append ? 'yes' : '',
   })
+}
+
+function resultValues({
+  id = '',
+  results,
+  schedule = '',
+  submittedAt,
+}: JobEnvironment): ShellValues {
+  return {
+    GIVEN_RESULTS_FOLDER: results?.folder ?? '',
+    GIVEN_AFTER_RESULTS: withValues(AFTER_RESULTS, {
+      GIVEN_SCHEDULE: schedule,
+      GIVEN_KEEP: schedule && String(results?.keep ?? ''),
+      // These names sort by time.
+      GIVEN_RUN: `${submittedAt?.getTime() ?? 0}-${id}`,
+    }),
+  }
 }
 
 function jobValues(context: JobEnvironment): ShellValues {

@@ -26,14 +26,15 @@ async function problemOf(
   user: string,
   { notify = {}, kind, webhook }: JobRequest,
 ): Promise<string | undefined> {
-  const { mail = false, documentTo = [], webhookFormat } = notify
+  const { mail = false, documentTo = [], files = [], webhookFormat } = notify
   if (webhookFormat !== undefined && webhook === null)
     return `The format ${webhookFormat} needs the URL of a webhook.`
+  if (files.length > 0 && documentTo.length === 0) return 'Name the readers that get these files.'
   if (!mail && documentTo.length === 0) return undefined
   if (config.mail.host === undefined) return NO_MAIL
   if (mail && addressOf(user, (await store.settingsOf(user)).email, config) === undefined)
     return NO_ADDRESS
-  if (documentTo.length > 0 && !hasDocument(kind))
-    return 'Only reports and notebooks have a document to send.'
+  if (documentTo.length > 0 && !hasDocument(kind) && files.length === 0)
+    return 'Only reports and notebooks have a document to send. Name the files for the readers.'
   return documentTo.flatMap((reader) => readerProblem(reader, config) ?? [])[0]
 }

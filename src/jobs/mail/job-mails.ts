@@ -1,5 +1,6 @@
 import type { NewMail } from '../../deliveries/mail/mail.ts'
 import { formatForMail } from '../../system/formats/format-time.ts'
+import { hasDocument } from '../requests/job-result.ts'
 import type { ScheduleRun } from '../schedules/last-runs.ts'
 import type { Schedule } from '../schedules/schedule.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
@@ -21,12 +22,13 @@ export function mailsOfJob(job: WorkbenchJob, schedule: ScheduleLabel | null): r
     lines: [report.text, `Job ${id} ended at ${ended}.`],
     page: `/jobs/${id}`,
   }
+  const what = hasDocument(job.kind) ? 'document' : 'files of'
   const toReader = (reader: string): NewMail => ({
     occasion: id,
     user,
     kind: 'documents',
     subject: `${title} (${ended})`,
-    lines: [`${user} sends you the document “${title}”, which a job created at ${ended}.`],
+    lines: [`${user} sends you the ${what} “${title}”, which a job created at ${ended}.`],
     document: { reader, job: id },
   })
   return [

@@ -14,7 +14,14 @@ const MAX_REQUEST_LENGTH = 32_768
 export function checkRequest(
   request: Pick<
     JobRequest,
-    'kind' | 'script' | 'command' | 'args' | 'environment' | 'workingDirectory' | 'kernel'
+    | 'kind'
+    | 'script'
+    | 'command'
+    | 'args'
+    | 'environment'
+    | 'workingDirectory'
+    | 'kernel'
+    | 'results'
   >,
   commands: AllowedCommands,
 ): void {
@@ -30,6 +37,10 @@ export function checkRequest(
   }
   if (kind !== 'notebook' && request.kernel !== undefined)
     throw wrong('kernel: only a notebook has a kernel.')
+  if (request.results !== undefined && !hasDocument(kind))
+    throw wrong('results: only notebooks and reports have a result to store.')
+  if (request.results?.html !== undefined && kind !== 'notebook')
+    throw wrong('results: only a notebook is converted to HTML. A report names its format itself.')
   if (kind === 'report' && !/\.[qr]md$/i.test(script ?? ''))
     throw wrong('The name of a report must end in .qmd or .Rmd.')
   const other = hasDocument(kind)

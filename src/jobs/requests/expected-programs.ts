@@ -10,12 +10,17 @@ import type { RunAs, Versions } from '../../ides/environments/versions.ts'
 import { tryJson } from '../../system/fallbacks.ts'
 import { programText, withValues } from '../../system/program-text.ts'
 import { warningsIn } from '../output/job-warnings.ts'
-import type { JobRequest } from '../workbench-job.ts'
+import type { JobKind, JobRequest } from '../workbench-job.ts'
 
 const SCRIPT = programText(new URL('../scripts/print-environment.sh', import.meta.url))
 const PRINT_MISSING_KERNEL = programText(
   new URL('../scripts/print-missing-kernel.py', import.meta.url),
 )
+/** The programs that print the parameters of a document. */
+const PRINT_PARAMETERS: Partial<Record<JobKind, string>> = {
+  notebook: programText(new URL('../scripts/notebook-parameters.py', import.meta.url)),
+  report: programText(new URL('../scripts/python-parameters.py', import.meta.url)),
+}
 export const PROGRAM_MARK = 'atelier-program '
 
 /** A kernel that a notebook names and the server lacks. */
@@ -25,11 +30,24 @@ export const missingKernelSchema = z.object({
   available: z.array(z.string().max(200)).max(1000).describe('The kernels that can run instead.'),
 })
 
+export const parametersSchema = z
+  .array(
+    z.object({
+      name: z.string().max(200),
+      default: z.string().describe('As the document has it; empty if it has none.'),
+    }),
+  )
+  .max(1000)
+
+export type DeclaredParameter = z.infer<typeof parametersSchema>[number]
+
 /** What a job would run now. */
 export interface ExpectedPrograms {
   readonly items: readonly UsedProgram[]
   readonly warnings: readonly string[]
   readonly missingKernel?: z.infer<typeof missingKernelSchema>
+  /** Missing if they are unknown. */
+  readonly parameters?: DeclaredParameter[]
 }
 
 export interface EnvironmentDeps {
@@ -51,12 +69,14 @@ export async function expectedPrograms(
   if (script === null || cluster !== null || options?.image != null)
     return { items: [], warnings: [] }
   const versions = await deps.versions.choose(user, 'vscode', request)
-  const output = await readAccountEnvironment(deps, user, request, versions)
+  const output = await readAccountEnvironment(deps, user, request, versions, PRINT_PARAMETERS[kind])
   const items = parseUsedPrograms(output, PROGRAM_MARK).filter(
     ({ language }) => (kind !== 'r' && kind !== 'python') || kind === language,
   )
   const json = /^atelier-missing-kernel (.+)$/m.exec(output)?.[1] ?? 'null'
   const missingKernel = missingKernelSchema.safeParse(tryJson(json)).data
+  const declared = /^atelier-parameters (.+)$/m.exec(output)?.[1] ?? 'null'
+  const parameters = parametersSchema.safeParse(tryJson(declared)).data
   // A chosen version replaces the kernel of its language.
   const isMissing = missingKernel !== undefined && !Object.hasOwn(versions, missingKernel.language)
   // A chosen kernel has its own program.
@@ -64,6 +84,7 @@ export async function expectedPrograms(
     items: request.kernel ? [] : items,
     warnings: warningsIn(output),
     ...(isMissing && { missingKernel }),
+    ...(parameters && { parameters }),
   }
 }
 
@@ -73,6 +94,7 @@ export function readAccountEnvironment(
   user: string,
   request: JobRequest,
   versions: ChosenVersions,
+  printParameters = '',
 ): Promise<string> {
   const { jupyterBuild = '', rPaths } = ides
   const script = withValues(SCRIPT, {
@@ -82,6 +104,7 @@ export function readAccountEnvironment(
     GIVEN_FILE: request.script ?? '',
     GIVEN_KERNEL: request.kernel ?? '',
     GIVEN_PRINT_MISSING_KERNEL: PRINT_MISSING_KERNEL,
+    GIVEN_PRINT_PARAMETERS: printParameters,
   })
   return runAs(user, script, activatingVariables(request))
 }

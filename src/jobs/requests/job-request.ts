@@ -1,12 +1,16 @@
 import { AtelierError } from '../../errors.ts'
 import { kindOfFile } from './file-kinds.ts'
-import type { JobKind, JobRequest, Notify, WorkbenchJob } from '../workbench-job.ts'
+import type { JobKind, JobRequest, Notify, Results, WorkbenchJob } from '../workbench-job.ts'
+
+/** Null stands for the default. */
+export type ResultsEdit = { readonly [K in keyof Results]: Results[K] | null }
 
 /** A request for a job. Omitted fields get their defaults. */
 export type PartialJobRequest = {
-  readonly [K in Exclude<keyof JobRequest, 'kernel'>]?: JobRequest[K] | undefined
+  readonly [K in Exclude<keyof JobRequest, 'kernel' | 'results'>]?: JobRequest[K] | undefined
 } & {
   readonly kernel?: string | null | undefined
+  readonly results?: ResultsEdit | undefined
   /** The content of the script, if the caller has read it. */
   readonly text?: Buffer | undefined
   /** An earlier version of its image; by default it gets the current one. */
@@ -40,17 +44,30 @@ export function jobRequest(request: PartialJobRequest): JobRequest {
     profile: request.profile ?? null,
     webhook: request.webhook ?? null,
     ...notifyField(request.notify),
+    ...resultsField(request.results),
   }
 }
 
-/** Returns the field `notify` without its defaults, and no field if nothing remains. */
-export function notifyField({ mail, documentTo = [], webhookFormat = 'json' }: Notify = {}): Pick<
+/** Returns the field `results` without its defaults, and no field if nothing remains. */
+export function resultsField({ folder, html, keep }: ResultsEdit = {}): Pick<
   JobRequest,
-  'notify'
+  'results'
 > {
+  const results = { ...(folder && { folder }), ...(html && { html }), ...(keep && { keep }) }
+  return Object.keys(results).length === 0 ? {} : { results }
+}
+
+/** Returns the field `notify` without its defaults, and no field if nothing remains. */
+export function notifyField({
+  mail,
+  documentTo = [],
+  files = [],
+  webhookFormat = 'json',
+}: Notify = {}): Pick<JobRequest, 'notify'> {
   const notify = {
     ...(mail && { mail }),
     ...(documentTo.length > 0 && { documentTo }),
+    ...(files.length > 0 && { files }),
     ...(webhookFormat !== 'json' && { webhookFormat }),
   }
   return Object.keys(notify).length === 0 ? {} : { notify }
@@ -59,7 +76,7 @@ export function notifyField({ mail, documentTo = [], webhookFormat = 'json' }: N
 /** Returns the request for "Run again", without what the job's script has added. */
 export function repeatedRequest(job: WorkbenchJob): JobRequest {
   // The readers of a schedule may have changed, so only its own runs send to them.
-  const notify = job.schedule === null ? job.notify : { ...job.notify, documentTo: [] }
+  const notify = job.schedule === null ? job.notify : { ...job.notify, documentTo: [], files: [] }
   return jobRequest({ ...job, ...job.batch?.applied?.chosen, notify })
 }
 

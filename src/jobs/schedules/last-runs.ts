@@ -1,5 +1,7 @@
 export const RUN_OUTCOMES = ['running', 'succeeded', 'failed', 'skipped'] as const
 
+export const FILE_MISSING = 'Its file is missing, so its next run will fail.'
+
 /** How many runs a schedule shows. */
 export const LAST_RUNS = 10
 

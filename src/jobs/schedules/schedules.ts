@@ -11,6 +11,7 @@ import type { ScheduleChanges, ScheduleStore } from './schedule-store.ts'
 import type { Schedule, ScheduleChoice } from './schedule.ts'
 import { plainCron, type Timing } from './cron.ts'
 import { changesEnvironment, type KeepEnvironment } from './kept-environment.ts'
+import { type Move, withMovedPaths } from './moved-paths.ts'
 import { tickAfter, timingProblem } from './ticks.ts'
 import { plainName } from '../requests/job-variables.ts'
 
@@ -123,14 +124,22 @@ export class Schedules {
     edit: ScheduleEdit,
     origin?: Origin,
   ): Promise<Schedule> {
-    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-      const schedule = await this.getSchedule(user, id)
-      const changes = await this.#changes(schedule, edit)
-      const changed = await this.#deps.store.update(id, schedule.version, changes, origin)
-      if (changed !== undefined) return changed
-      await delay(Math.random() * 10 * attempt)
-    }
-    throw new AtelierError('VERSION_CONFLICT', 'The schedule keeps changing. Try again.')
+    return this.#update(user, id, (schedule) => this.#changes(schedule, edit), origin)
+  }
+
+  /** Returns the user's schedules that name moved paths, and gives them the new ones unless this is a preview. */
+  async followMoves(
+    user: string,
+    moves: readonly Move[],
+    { preview, origin }: { readonly preview: boolean; readonly origin?: Origin | undefined },
+  ): Promise<readonly Schedule[]> {
+    const all = await this.listSchedules(user)
+    const affected = all.filter(({ request }) => withMovedPaths(request, moves) !== undefined)
+    if (preview) return affected
+    const follow = async ({ request }: Schedule) => ({
+      request: withMovedPaths(request, moves) ?? request,
+    })
+    return Promise.all(affected.map(({ id }) => this.#update(user, id, follow, origin)))
   }
 
   /** Removes a schedule; its jobs keep running. Throws SCHEDULE_NOT_FOUND. */
@@ -158,6 +167,22 @@ export class Schedules {
     return submitted
   }
 
+  async #update(
+    user: string,
+    id: string,
+    changesOf: (schedule: Schedule) => Promise<ScheduleChanges>,
+    origin: Origin | undefined,
+  ): Promise<Schedule> {
+    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+      const schedule = await this.getSchedule(user, id)
+      const changes = await changesOf(schedule)
+      const changed = await this.#deps.store.update(id, schedule.version, changes, origin)
+      if (changed !== undefined) return changed
+      await delay(Math.random() * 10 * attempt)
+    }
+    throw new AtelierError('VERSION_CONFLICT', 'The schedule keeps changing. Try again.')
+  }
+
   async #changes(schedule: Schedule, edit: ScheduleEdit): Promise<ScheduleChanges> {
     const { request: wish, ...others } = edit
     const plain = { ...others, cron: others.cron && plainCron(others.cron) }
@@ -174,6 +199,7 @@ export class Schedules {
       ...wish,
       environment,
       notify: { ...schedule.request.notify, ...wish.notify },
+      results: { ...schedule.request.results, ...wish.results },
     })
     const { job } = await this.#deps.jobs.prepare(schedule.user, asked)
     const request = changesEnvironment(schedule.request, asked)

@@ -5,6 +5,8 @@
 . ./first-line.sh
 . ./prepare-r.sh
 . ./quarto-project.sh
+. ./reader-files.sh
+. ./results-folder.sh
 
 [ -x "$GIVEN_JUPYTER" ] || give_up 127 "Jupyter is not installed on this server: there is no $GIVEN_JUPYTER"
 python=${jupyter_python:-$GIVEN_JUPYTER_PYTHON}
@@ -35,6 +37,12 @@ export ATELIER_KERNEL="$GIVEN_KERNEL" ATELIER_KERNEL_NAMED="$is_named"
 if [ $# -gt 1 ]; then
   ATELIER_PARAMETERS=$(shift && "$python" -I -X utf8 -c "$GIVEN_NOTEBOOK_PARAMETERS" "$text" "$@") || exit
   export ATELIER_PARAMETERS
+fi
+prepare_results_folder
+export ATELIER_RESULTS_FOLDER="$GIVEN_RESULTS_FOLDER" ATELIER_HTML="$GIVEN_HTML" ATELIER_AFTER_RESULTS="$GIVEN_AFTER_RESULTS"
+if [ -n "$GIVEN_HAS_READERS" ]; then
+  ATELIER_EARLY_MARK=$(reader_record).early
+  export ATELIER_EARLY_MARK
 fi
 find_quarto_project "$1"
 become "$python" -I -c 'import os; exec(os.environ.pop("ATELIER_RUN_NOTEBOOK"))' "$1" "$text" "$page_prefix"

@@ -1,6 +1,7 @@
 """Prints as JSON the cell that sets the parameters of a notebook, each with the type of its default.
 
 The arguments are the notebook, and the parameters as NAME=VALUE. No code of the notebook runs, and values stay data.
+Without parameters, it prints the name and default of each one for expected-programs.ts.
 """
 
 from __future__ import annotations
@@ -11,7 +12,7 @@ import json
 import math
 import re
 import sys
-from typing import NoReturn
+from typing import NamedTuple, NoReturn
 
 MAGIC = re.compile(r"^[%!].*", re.MULTILINE)
 R_ASSIGNMENT = re.compile(r"^([A-Za-z.][\w.]*) *(?:<-|=) *(.*)", re.MULTILINE)
@@ -20,6 +21,25 @@ FALSE = ("false", "f", "no", "n", "off", "0")
 ANNOTATIONS = {"list": [], "dict": {}, "str": "", "bool": False, "float": 0.0, "int": 0}
 # Stands for a default that is no literal, so that its type is unknown.
 COMPUTED = object()
+# The beginning of a default in R, and a value of its type. A tuple stands for a list of R, and [0] for a vector of integers.
+R_TYPES = {
+    r"(TRUE|FALSE|T|F)\b": False,
+    r"(NULL|NA)\b": None,
+    r"(c\( *)?-?\d+L? *:|c\( *-?\d+L *(, *-?\d+L *)*\)|integer\(": [0],
+    r"(c|character|numeric|logical)\(": [],
+    r"list\( *[^=(),]+=": {},
+    r"list\(": (),
+    r"-?\d+L\b": 0,
+    r"-?Inf\b|NA_real_": 0.0,
+}
+
+
+class Default(NamedTuple):
+    # A value of the parameter's type.
+    example: object
+    source: str = ""
+    # Whether a text parameter may be None.
+    is_optional: bool = False
 
 
 def fail(sentence: str) -> NoReturn:
@@ -35,37 +55,32 @@ def literal(source: str | ast.expr | None) -> object:
         return COMPUTED
 
 
-def python_defaults(cell: str) -> dict[str, object]:
+def python_defaults(cell: str) -> dict[str, Default]:
     try:
         nodes = list(ast.walk(ast.parse(MAGIC.sub("", cell))))
     except SyntaxError as error:
         fail(f'The cell with the tag "parameters" is not valid Python: {error}')
     names = [node.id for node in nodes if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)]
-    defaults: dict[str, object] = dict.fromkeys(names, COMPUTED)
+    defaults = dict.fromkeys(names, Default(COMPUTED))
     for node in nodes:
         if isinstance(node, ast.Assign):
-            defaults.update({each.id: literal(node.value) for each in node.targets if isinstance(each, ast.Name)})
+            default = Default(literal(node.value), ast.unparse(node.value))
+            defaults.update({target.id: default for target in node.targets if isinstance(target, ast.Name)})
         elif isinstance(node, ast.AnnAssign) and isinstance(node.target, ast.Name):
             words = re.findall(r"\w+", ast.unparse(node.annotation).lower())
             typical = (ANNOTATIONS[word] for word in words if word in ANNOTATIONS)
-            defaults[node.target.id] = next(typical, literal(node.value))
+            source = ast.unparse(node.value) if node.value else ""
+            is_optional = source == "None" or "none" in words or "optional" in words
+            defaults[node.target.id] = Default(next(typical, literal(node.value)), source, is_optional)
     return defaults
 
 
-def r_defaults(cell: str) -> dict[str, object]:
-    def value(source: str) -> object:
-        if re.match(r"(TRUE|FALSE|T|F)\b", source):
-            return False
-        if re.match(r"(NULL|NA)\b", source):
-            return None
-        if re.match(r"c\(|-?\d+L? *:", source):
-            return []
-        if re.match(r"-?\d+L\b", source):
-            return 0
-        found = literal(source)
-        return float(found) if isinstance(found, int) else found
+def r_defaults(cell: str) -> dict[str, Default]:
+    def example(source: str) -> object:
+        value = next((value for pattern, value in R_TYPES.items() if re.match(pattern, source)), literal(source))
+        return float(value) if type(value) is int and not re.match(r"-?\d+L", source) else value
 
-    return {name: value(source) for name, source in R_ASSIGNMENT.findall(cell)}
+    return {name: Default(example(source), source.strip()) for name, source in R_ASSIGNMENT.findall(cell)}
 
 
 def number(text: str) -> int | float:
@@ -89,10 +104,10 @@ def collection(text: str, default: list | tuple | dict) -> object:
     raise ValueError('a list such as ["A", "B"] or [1, 2]')
 
 
-def typed(text: str, default: object) -> object:
+def typed(text: str, default: object, is_optional: bool) -> object:
     """Returns a value of the default's type. Raises a ValueError that says what would fit."""
     if isinstance(default, str):
-        return text
+        return None if is_optional and text == "None" else text
     if text in ("None", "NULL"):
         return None
     if isinstance(default, bool):
@@ -115,15 +130,18 @@ def as_python(value: object) -> str:
     return f'float("{value}")' if isinstance(value, float) and not math.isfinite(value) else repr(value)
 
 
-def as_r(value: object) -> str:
+def as_r(value: object, has_integers: bool = False) -> str:
+    """Writes a value in R. Whole numbers are doubles as with papermill, unless the default has integers, which overflow."""
     if isinstance(value, (list, tuple)):
-        return f"c({', '.join(map(as_r, value))})"
+        is_vector = isinstance(value, list) and not any(isinstance(item, (list, dict)) for item in value)
+        items = ("NA" if item is None and is_vector else as_r(item, has_integers) for item in value)
+        return f"{'c' if is_vector else 'list'}({', '.join(items)})"
     if isinstance(value, dict):
         return f"list({', '.join(f'{as_r(str(key))} = {as_r(each)}' for key, each in value.items())})"
     if value is None or isinstance(value, bool):
         return "NULL" if value is None else str(value).upper()
     if isinstance(value, int):
-        return f"{value}L"
+        return f"{value}L" if has_integers and abs(value) < 2**31 else str(value)
     if isinstance(value, float):
         return repr(value).replace("inf", "Inf").replace("nan", "NaN")
     return json.dumps(str(value), ensure_ascii=False)
@@ -144,23 +162,31 @@ def read(path: str) -> tuple[str, list[str]]:
 
 def main(path: str, *given: str) -> None:
     language, cells = read(path)
+    if not given and not cells:
+        print("atelier-parameters []")
+        return
     if language not in ("python", "r"):
         fail(f"Only notebooks in Python and R take parameters, and this one is in {language}.")
     if len(cells) != 1:
         fail(f'The notebook needs one cell with the tag "parameters" for the defaults, but it has {len(cells)}.')
     defaults = (r_defaults if language == "r" else python_defaults)(cells[0])
+    if not given:
+        print("atelier-parameters", json.dumps([{"name": name, "default": default.source} for name, default in defaults.items()]))
+        return
     lines = ["# Parameters"]
     for name, text in dict(each.split("=", 1) for each in given).items():
         if name not in defaults:
             fail(f"The notebook has no parameter {name}. It has: {', '.join(defaults) or 'none'}")
+        example, _, is_optional = defaults[name]
         try:
-            value = typed(text, defaults[name])
+            value = typed(text, example, is_optional)
         except ValueError as right:
             fail(f"The parameter {name} must be {right}, but it is '{text}'.")
-        if isinstance(value, str) and (defaults[name] is COMPUTED or isinstance(literal(text), list)):
-            why = "is computed" if defaults[name] is COMPUTED else "is a text"
+        if isinstance(value, str) and (example is COMPUTED or isinstance(literal(text), list)):
+            why = "is computed" if example is COMPUTED else "is a text"
             print(f"atelier: Warning: The parameter {name} is one text, because its default {why}.", file=sys.stderr)
-        lines.append(f"{name} = {as_r(value) if language == 'r' else as_python(value)}")
+        has_integers = type(example) is int or example == [0]
+        lines.append(f"{name} = {as_r(value, has_integers) if language == 'r' else as_python(value)}")
     print(json.dumps("\n".join(lines) + "\n"))
 
 

@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# Prints the Python environment, the R and the warnings that a job would get now. expected-programs.ts gives the values.
+# Prints the Python environment, the R and the warnings that a job would get now, and the parameters of its document.
+# expected-programs.ts gives the values.
 . ./messages.sh
 . ./first-line.sh
 . ./folder-environment.sh
@@ -24,6 +25,9 @@ if [ "$GIVEN_KIND" != python ] && [ -z "$GIVEN_R" ]; then find_project_r "$GIVEN
 printf 'atelier-r %s\n' "$project_r"
 if [ -f "$notebook" ] && [ -z "$is_named" ]; then
   "$jupyter_build/venv/bin/python3" -I -c "$GIVEN_PRINT_MISSING_KERNEL" "$notebook" 2>/dev/null
+fi
+if [ -n "$GIVEN_PRINT_PARAMETERS" ]; then
+  "$jupyter_build/venv/bin/python3" -I -X utf8 -c "$GIVEN_PRINT_PARAMETERS" "$GIVEN_FILE" 2>/dev/null
 fi
 
 find_r_program

@@ -1,6 +1,7 @@
 """Prints the parameters of a Quarto document with Python as YAML, each with the type of its default.
 
-The arguments are the document, and the parameters as NAME=VALUE. No code of the document runs.
+The arguments are the document, and the parameters as NAME=VALUE. No code of the document runs. Without parameters, it
+prints the name and default of each one for expected-programs.ts. That works for any report, and needs PyYAML.
 """
 
 from __future__ import annotations
@@ -9,12 +10,22 @@ import ast
 import json
 import re
 import sys
+from pathlib import Path
+from typing import NamedTuple
 
 CELL = re.compile(r"^[ \t]*```+ *\{python[^}]*\}[^\n]*\n(.*?)^[ \t]*```", re.MULTILINE | re.DOTALL)
 TAG = re.compile(r"^[ \t]*# ?\|[ \t]*(tags:.*|-[ \"']*)\bparameters\b", re.MULTILINE)
+FRONT_MATTER = re.compile(r"^---[ \t]*\n(.*?)^(?:---|\.\.\.)[ \t]*$", re.MULTILINE | re.DOTALL)
 MAGIC = re.compile(r"^[%!].*", re.MULTILINE)
 TRUE = ("true", "t", "yes", "y", "on", "1")
 FALSE = ("false", "f", "no", "n", "off", "0")
+
+
+class Default(NamedTuple):
+    value: object = None
+    source: str = ""
+    # Whether the annotation allows None.
+    is_optional: bool = False
 
 
 def warn(sentence: str) -> None:
@@ -29,7 +40,7 @@ def literal(node: ast.expr | None) -> object:
         return None
 
 
-def defaults_in(document: str) -> dict[str, object]:
+def defaults_in(document: str) -> dict[str, Default]:
     """Returns the variables of the first cell with the tag `parameters`."""
     cell = next((code for code in CELL.findall(document) if TAG.search(code)), "")
     try:
@@ -37,13 +48,41 @@ def defaults_in(document: str) -> dict[str, object]:
     except SyntaxError:
         return {}
     names = [node.id for node in nodes if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)]
-    defaults: dict[str, object] = dict.fromkeys(names)
+    defaults = dict.fromkeys(names, Default())
     for node in nodes:
         if isinstance(node, (ast.Assign, ast.AnnAssign)):
+            annotation = ast.dump(node.annotation) if isinstance(node, ast.AnnAssign) else ""
+            source = ast.get_source_segment(MAGIC.sub("", cell), node.value) if node.value else None
+            default = Default(literal(node.value), source or "", bool(re.search("value=None|Optional", annotation)))
             for target in node.targets if isinstance(node, ast.Assign) else [node.target]:
                 if isinstance(target, ast.Name):
-                    defaults[target.id] = literal(node.value)
+                    defaults[target.id] = default
     return defaults
+
+
+def params_in(header: str) -> dict[str, str]:
+    """Returns the `params` of a text in YAML, with their defaults as texts."""
+    import yaml  # ty: ignore[unresolved-import]
+
+    def describe(default: object) -> str:
+        if isinstance(default, dict) and "value" in default:
+            return describe(dict(default)["value"])
+        return default if isinstance(default, str) else json.dumps(default, ensure_ascii=False)
+
+    params = (yaml.load(header, yaml.BaseLoader) or {}).get("params") or {}
+    return {name: describe(default) for name, default in params.items()}
+
+
+def print_declared(path: Path, document: str) -> None:
+    """Prints nothing for a Quarto document without parameters, because Quarto passes on any name."""
+    is_quarto = path.suffix.lower() == ".qmd"
+    settings = [folder / name for folder in reversed(path.parents) for name in ("_quarto.yml", "_quarto.yaml", "_metadata.yml")]
+    headers = [file.read_text("utf-8-sig") for file in settings if is_quarto and file.is_file()]
+    declared = {name: text for header in headers + FRONT_MATTER.findall(document)[:1] for name, text in params_in(header).items()}
+    if is_quarto:
+        declared.update({name: default.source for name, default in defaults_in(document).items()})
+    if declared or not is_quarto:
+        print("atelier-parameters", json.dumps([{"name": name, "default": text} for name, text in declared.items()]))
 
 
 def as_number(text: str) -> str:
@@ -56,8 +95,10 @@ def as_number(text: str) -> str:
     return re.sub("inf|nan", r".\g<0>", f"{number:.17e}")
 
 
-def as_yaml(name: str, text: str, default: object) -> str:
+def as_yaml(name: str, text: str, default: object, is_optional: bool) -> str:
     """Returns a value in YAML. Raises a ValueError that says what would fit the default."""
+    if text == "None" and (is_optional or not isinstance(default, str)):
+        return "null"
     if isinstance(default, str):
         # Quarto's own way to give a text is in quotes.
         return text if text.startswith(('"', "'", "[")) else json.dumps(text, ensure_ascii=False)
@@ -77,13 +118,17 @@ def as_yaml(name: str, text: str, default: object) -> str:
 
 def main(path: str, *given: str) -> None:
     with open(path, encoding="utf-8-sig", errors="replace") as file:
-        defaults = defaults_in(file.read())
+        document = file.read()
+    if not given:
+        print_declared(Path(path), document)
+    defaults = defaults_in(document)
     for name, text in dict(each.split("=", 1) for each in given).items():
         if name not in defaults:
             known = ", ".join(defaults) or 'none in a cell with the tag "parameters"'
             warn(f"The document has no parameter {name}. It has: {known}")
+        value, _, is_optional = defaults.get(name, Default())
         try:
-            print(f'"{name}": {as_yaml(name, text, defaults.get(name))}')
+            print(f'"{name}": {as_yaml(name, text, value, is_optional)}')
         except ValueError as right:
             print(f"atelier: The parameter {name} must be {right}, but it is '{text}'.", file=sys.stderr)
             sys.exit(126)

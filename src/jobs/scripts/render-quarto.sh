@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # The part of report-job.sh for Quarto. `stem` is the path of `document` without its ending.
 # shellcheck disable=SC2154
+. ./quarto-python.sh
 
 # Renders the document with the parameters in the arguments, and keeps a copy of each format as the job's report.
 render_quarto() {
@@ -14,7 +15,7 @@ render_quarto() {
   elif [ "$engine" = knitr ] && command -v Rscript >/dev/null; then
     run Rscript "$scratch/render.R" "$document" "$scratch/params.yml" "$@" 8<&-
     set -- --execute-params "$scratch/params.yml"
-  elif [ "$engine" = jupyter ] && grep -qE '^[[:space:]]*```+ *\{python[ ,}]' -- "$document" && command -v python3 >/dev/null; then
+  elif [ "$engine" = jupyter ] && has_python_cells && command -v python3 >/dev/null; then
     python3 -I -c "$GIVEN_PYTHON_PARAMETERS" "$document" "$@" >"$scratch/params.yml"
     set -- --execute-params "$scratch/params.yml"
   else
@@ -30,12 +31,18 @@ render_quarto() {
   # This option would make Quarto run any other document with knitr too.
   if [ "$engine" = knitr ]; then set -- "$@" --metadata "knitr:{opts_chunk: {cache.path: '$scratch/cache/'}}"; fi
   : >"$scratch/began"
-  run quarto render "$document" --no-cache --log "$scratch/log" "$@" 8<&-
+  run quarto render "$document" --no-cache --log "$scratch/log" "$@" 8<&- || {
+    status=$?
+    if [ "$engine" = jupyter ] && has_python_cells; then explain_missing_packages "${parameter_count#0}"; fi
+    exit "$status"
+  }
   keep_reports
   if [ "$parameter_count" != 0 ] && [ -n "$project" ] && [ -n "$(find "$project/_freeze" -type f -newer "$scratch/began" 2>/dev/null)" ]; then
     warn "Quarto has frozen the results of this job's parameters, so the project now shows them. To restore the defaults, run: quarto render $(quoted "$document")"
   fi
 }
+
+has_python_cells() { grep -qE '^[[:space:]]*```+ *\{python[ ,}]' -- "$document"; }
 
 # Refuses a changed document. A hidden copy would not do, because projects, links and listings know a document by its name.
 check_document() {
@@ -62,14 +69,14 @@ keep_reports() {
   first=$(sed -n 's/^Output created: //p' "$scratch/log" | tail -n 1)
   if [ -z "$first" ]; then return 0; fi
   case "$first" in /*) ;; *) first=${document%/*}/$first ;; esac
+  set --
   for output in "${first%.*}".*; do
     ending=${output#"${first%.*}".}
     if [ "$output" != "$first" ]; then
       case "$ending" in html | pdf | docx | pptx | odt | rtf | epub | md) ;; *) continue ;; esac
       [ -n "$(find "$output" -newer "$scratch/began")" ] || continue
     fi
-    report=${document%.*}.$ATELIER_WORKBENCH_JOB_ID.$ending
-    case "$ending" in md | ipynb) report=${report%/*}/$page_prefix${report##*/} ;; esac
+    name_report "$ending"
     if [ -z "$project" ] || [ "$ending" != html ]; then
       cat -- "$output" >"$report"
     elif ! embed_resources "$output" "$report"; then
@@ -77,7 +84,9 @@ keep_reports() {
       cat -- "$output" >"$report"
     fi
     say "The report is $report"
+    set -- "$@" "$report"
   done
+  after_results "$@"
 }
 
 # Writes the page $1 of a project to $2, with its local pictures, styles and scripts inside. On standard output, Quarto would

@@ -1,5 +1,5 @@
 # Gives each parameter of a document the type of its default. The arguments are the document, a path, and the parameters.
-# Renders R Markdown, with the pandoc at that path if R has none. For Quarto, it only writes the parameters to that path.
+# Renders R Markdown, and writes the name of the output to that path. For Quarto, it only writes the parameters there.
 local({
   arguments <- commandArgs(trailingOnly = TRUE)
   document <- arguments[1]
@@ -122,14 +122,10 @@ local({
 
   for (name in unknown) refuse(no_such(name))
   params <- Map(value_of, declared[names(texts)], texts)
-  if (!rmarkdown::pandoc_available()) rmarkdown::find_pandoc(cache = FALSE, dir = arguments[2])
   # knitr's cache ignores changed parameters and data, so each job has an empty one.
   knitr::opts_hooks$set(cache.path = function(options) replace(options, "cache.path", file.path(tempdir(), "cache/")))
   name <- paste0(Sys.getenv("ATELIER_REPORT_NAME"), ".", Sys.getenv("ATELIER_WORKBENCH_JOB_ID"))
   # rmarkdown adds the ending of the format only to a name without a dot.
   output <- rmarkdown::render(document, output_file = gsub("[. ]", "-", name), params = params, envir = globalenv())
-  prefix <- if (xfun::file_ext(output) == "md") Sys.getenv("ATELIER_PAGE_PREFIX")
-  report <- file.path(dirname(output), paste0(prefix, name, ".", xfun::file_ext(output)))
-  stopifnot(file.rename(output, report))
-  message("atelier: The report is ", report)
+  writeLines(normalizePath(output), arguments[2], useBytes = TRUE)
 })

@@ -6,6 +6,7 @@
 . ./prepare-r.sh
 . ./quarto-project.sh
 . ./render-quarto.sh
+. ./results-folder.sh
 
 # Waits for the user's other jobs that render $1, because they write the same intermediate files. NFS locks only files that
 # are open for writing.
@@ -27,10 +28,20 @@ run() {
   wait "$!"
 }
 
+# Sets `report` to the path of the job's report with the ending $1.
+name_report() {
+  report=${stem##*/}.$ATELIER_WORKBENCH_JOB_ID.$1
+  case "$1" in md | ipynb) report=$page_prefix$report ;; esac
+  report=${GIVEN_RESULTS_FOLDER:-${document%/*}}/$report
+}
+
+after_results() { /bin/sh -c "$GIVEN_AFTER_RESULTS" results complete "$@" 8<&- || :; }
+
 document=$1
 shift
 enter_job_environment "$text" any
 [ -w "${document%/*}/" ] || give_up 126 "The job cannot write its report to ${document%/*}. Copy the document to a folder of yours."
+prepare_results_folder
 stem=$(cd -P -- "${document%/*}/" && pwd)/$(basename -- "${document%.*}")
 find_quarto_project "$stem"
 scratch=$(mktemp -d)
@@ -50,7 +61,14 @@ case "$document" in
     enter_r_start
     take_turn "$stem"
     choose_file "$document"
-    export ATELIER_REPORT_NAME="${stem##*/}" ATELIER_PAGE_PREFIX="$page_prefix"
-    run Rscript "$scratch/render.R" "$file" "$pandoc_folder" "$@" 8<&- 9<&-
+    export ATELIER_REPORT_NAME="${stem##*/}"
+    run Rscript "$scratch/render.R" "$file" "$scratch/output" "$@" 8<&- 9<&-
+    # The document may have quit R.
+    [ -f "$scratch/output" ] || exit 0
+    output=$(cat -- "$scratch/output")
+    name_report "${output##*.}"
+    mv -- "$output" "$report"
+    say "The report is $report"
+    after_results "$report"
     ;;
 esac

@@ -1,7 +1,7 @@
 """Executes a notebook from its first to its last cell: sys.argv[1] is its path, and sys.argv[2] that of its submitted text.
 
-Prints the output of cells as it arrives. Writes the executed notebook beside the original as <name>.<job id>.ipynb, even
-if a cell fails. That name gets the prefix sys.argv[3]. Exits with 0, or with 1 and a message on stderr.
+Prints the output of cells as it arrives. Writes the executed notebook as <name>.<job id>.ipynb, even if a cell fails. That
+name gets the prefix sys.argv[3]. Exits with 0, or with a message on stderr and 1 or the status with which R has quit.
 """
 
 import asyncio
@@ -12,6 +12,7 @@ import os
 import re
 import shutil
 import signal
+import subprocess
 import sys
 import time
 import warnings
@@ -57,6 +58,30 @@ NAMED = os.environ.pop("ATELIER_KERNEL_NAMED", None)
 # The file in which jobs note their programs, and the programs behind the commands of the chosen versions.
 RECORD = os.environ.pop("ATELIER_RECORD", None)
 CHOSEN = {PYTHON: os.environ.pop("ATELIER_CHOSEN_PYTHON", None), R: os.environ.pop("ATELIER_CHOSEN_R", None)}
+RESULTS_FOLDER = os.environ.pop("ATELIER_RESULTS_FOLDER", None)
+# "with-code" or "without-code" if the job also produces HTML.
+HTML = os.environ.pop("ATELIER_HTML", None)
+# The text of after-results.sh.
+AFTER_RESULTS = os.environ.pop("ATELIER_AFTER_RESULTS", "")
+# The file that withholds the results from the job's readers; see reader-files.sh.
+EARLY_MARK = os.environ.pop("ATELIER_EARLY_MARK", None)
+# IRkernel's own quit() drops the status and returns, so the notebook gets that of R back. The pause lets the output leave.
+R_QUIT = """local({
+  quit <- function(save = "default", status = 0, runLast = TRUE) {
+    utils::flush.console()
+    Sys.sleep(0.2)
+    .Internal(quit(if (identical(save, "yes")) save else "no", status, runLast))
+  }
+  attach(list(quit = quit, q = quit), name = "atelier:job", warn.conflicts = FALSE)
+})"""
+
+
+class Quit(Exception):
+    """A cell has ended the notebook on purpose. The status is None if the kernel does not report it."""
+
+    def __init__(self, status):
+        super().__init__()
+        self.status = status
 
 
 class Kernels(KernelSpecManager):
@@ -120,6 +145,7 @@ class Client(NotebookClient):
         self.on_cell = on_cell
         self.cell = 1
         self.stopped = False
+        self.on_cell_executed = self.check_exit_request
 
     def create_kernel_manager(self):
         manager = super().create_kernel_manager()
@@ -142,9 +168,30 @@ class Client(NotebookClient):
         self.cell = cell_index + 1
         if cell_index == 0:
             record(self.km.kernel_spec.argv[0], self.nb.metadata.get("language_info", {}))
-        done = await super().async_execute_cell(cell, cell_index, *args, **options)
+            if self.is_r():
+                self.kc.execute(R_QUIT, silent=True, store_history=False)
+        try:
+            done = await super().async_execute_cell(cell, cell_index, *args, **options)
+        except CellExecutionError as error:
+            if is_clean_exit(error.ename, error.evalue):
+                raise Quit(0) from None
+            raise
+        except DeadKernelError:
+            status = await self.km.provisioner.poll()
+            if self.is_r() and status in range(128) and not self.stopped:
+                raise Quit(status) from None
+            raise
         self.on_cell()
         return done
+
+    def is_r(self):
+        return self.nb.metadata.get("language_info", {}).get("name") == "R"
+
+    def check_exit_request(self, execute_reply, **_):
+        """Ends the notebook after IPython's exit(), whose argument arrives as `keepkernel`, and after IRkernel's own quit()."""
+        for payload in execute_reply["content"].get("payload") or []:
+            if payload.get("source") == "ask_exit":
+                raise Quit(None if self.is_r() else int(bool(payload.get("keepkernel"))))
 
     def process_message(self, msg, cell, cell_index):
         content = msg["content"]
@@ -155,9 +202,13 @@ class Client(NotebookClient):
             text = content["data"].get("text/plain")
             if text:
                 show(sys.stdout, ("".join(text) if isinstance(text, list) else text) + "\n")
-        elif kind == "error":
+        elif kind == "error" and not is_clean_exit(content["ename"], content["evalue"]):
             show(sys.stderr, "\n".join(content["traceback"]) + "\n")
         return super().process_message(msg, cell, cell_index)
+
+
+def is_clean_exit(name, value):
+    return name == "SystemExit" and value in ("", "0")
 
 
 def record(command, language):
@@ -176,10 +227,13 @@ def show(stream, text):
     stream.flush()
 
 
+def stem_of(path):
+    return re.sub(r"\.ipynb$", "", os.path.basename(path))
+
+
 def target_of(path, prefix):
-    folder, name = os.path.split(path)
-    stem = name[: -len(".ipynb")] if name.endswith(".ipynb") else name
-    target = os.path.join(folder, f"{prefix}{stem}.{os.environ.get('ATELIER_WORKBENCH_JOB_ID', 'executed')}.ipynb")
+    name = f"{prefix}{stem_of(path)}.{os.environ.get('ATELIER_WORKBENCH_JOB_ID', 'executed')}.ipynb"
+    target = os.path.join(RESULTS_FOLDER or os.path.dirname(path), name)
     if os.access(os.path.dirname(target) or ".", os.W_OK):
         return target
     here = os.path.join(os.path.expanduser("~"), os.path.basename(target))
@@ -234,31 +288,62 @@ def inject(notebook, source):
     notebook.cells = [*cells[:after], cell, *cells[after:]]
 
 
-def execute(path, text, prefix):
-    notebook = read(path, text)
-    if PARAMETERS:
-        inject(notebook, PARAMETERS)
-    config = config_of()
-    kernels = Kernels(config=config)
-    kernel_name = kernels.choose(notebook)
-    if kernel_name == "python3" and MISSING:
-        fail(f"The environment {MISSING} has no ipykernel. The dialog for a new job offers to add it.")
-    save = saver(notebook, target_of(path, prefix))
-    client = Client(
-        notebook,
-        kernels,
-        save,
-        kernel_name=kernel_name,
-        timeout=None,
-        coalesce_streams=True,
-        config=config,
-        resources={"metadata": {"path": os.getcwd()}},
-    )
+def write_html(notebook, path, target):
+    """Writes the page that `jupyter nbconvert --to html --embed-images` makes, and returns its path."""
+    page = re.sub(r"ipynb$", "html", target)
+    hides = HTML == "without-code"
+    try:
+        from nbconvert import HTMLExporter
+
+        exporter = HTMLExporter(embed_images=True, exclude_input=hides, exclude_input_prompt=hides, exclude_output_prompt=hides)
+        about = {"name": stem_of(path), "path": os.path.dirname(path)}
+        html, _ = exporter.from_notebook_node(notebook, resources={"metadata": about})
+    except Exception as error:
+        fail(f"nbconvert cannot make HTML of the executed notebook: {error}")
+    try:
+        with open(f"{page}.new", "w", encoding="utf-8", errors="replace") as file:
+            file.write(html)
+        os.replace(f"{page}.new", page)
+    finally:
+        with contextlib.suppress(OSError):
+            os.remove(f"{page}.new")
+    warn_of_blank_figures(notebook)
+    show(sys.stderr, f"atelier: The HTML is {page}\n")
+    return page
+
+
+def warn_of_blank_figures(notebook):
+    """Warns of figures that only an extension of JupyterLab can draw. nbconvert leaves them out without a word."""
+    for number, cell in enumerate(notebook.cells, 1):
+        for output in cell.get("outputs", []):
+            kinds = [kind for kind in output.get("data", {}) if kind != "text/plain"]
+            if kinds and all(re.match(r"application/vnd\.(?!jupyter\.)", kind) for kind in kinds):
+                advice = ' Set plotly.io.renderers.default = "notebook".' if "plotly" in kinds[0] else ""
+                show(sys.stderr, f"atelier: Warning: The HTML lacks the figure of cell {number}, which is {kinds[0]}.{advice}\n")
+                return
+
+
+def end_early(cell):
+    if EARLY_MARK:
+        os.makedirs(os.path.dirname(EARLY_MARK), exist_ok=True)
+        open(EARLY_MARK, "w").close()
+    mail = " Its readers get no mail." if EARLY_MARK else ""
+    show(sys.stderr, f"atelier: Cell {cell} ended the notebook early, with success.{mail}\n")
+
+
+def run_cells(client):
+    """Returns whether all cells have run. Exits if the notebook has failed."""
     try:
         asyncio.run(client.async_execute())
     except (Exception, asyncio.CancelledError) as error:
         if client.stopped:
             fail(f"The notebook was stopped at cell {client.cell}.", 128 + signal.SIGTERM)
+        if isinstance(error, Quit):
+            if error.status == 0:
+                end_early(client.cell)
+                return False
+            how = "an unknown status" if error.status is None else f"status {error.status}"
+            fail(f"Cell {client.cell} quit with {how}. The cells after it were not run.", error.status or 1)
         if isinstance(error, CellExecutionError):
             fail(f"Cell {client.cell} failed. The cells after it were not run.")
         if isinstance(error, DeadKernelError):
@@ -268,7 +353,38 @@ def execute(path, text, prefix):
         if client.km is None:
             # When stopped early, nbclient leaves this handler registered, and it fails without a kernel.
             atexit.unregister(client._cleanup_kernel)
-        save(now=True)
+        client.on_cell(now=True)
+    return True
+
+
+def execute(path, text, prefix):
+    notebook = read(path, text)
+    if PARAMETERS:
+        inject(notebook, PARAMETERS)
+    config = config_of()
+    kernels = Kernels(config=config)
+    kernel_name = kernels.choose(notebook)
+    if kernel_name == "python3" and MISSING:
+        fail(f"The environment {MISSING} has no ipykernel. The dialog for a new job offers to add it.")
+    target = target_of(path, prefix)
+    client = Client(
+        notebook,
+        kernels,
+        saver(notebook, target),
+        kernel_name=kernel_name,
+        timeout=None,
+        coalesce_streams=True,
+        config=config,
+        resources={"metadata": {"path": os.getcwd()}},
+    )
+    outcome, results = "incomplete", [target]
+    try:
+        if run_cells(client):
+            if HTML:
+                results.append(write_html(notebook, path, target))
+            outcome = "complete"
+    finally:
+        subprocess.run(["/bin/sh", "-c", AFTER_RESULTS, "results", outcome, *results], check=False)
 
 
 if __name__ == "__main__":

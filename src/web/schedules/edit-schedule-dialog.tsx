@@ -93,6 +93,7 @@ function EditForm({
         />
         <JobFields
           form={form}
+          isSchedule
           choices={choices.data}
           unknownValues="Current values are not shown. Leave a value empty to keep it."
         />

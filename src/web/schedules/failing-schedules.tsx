@@ -2,15 +2,16 @@ import { Alert, Anchor, Text } from '@mantine/core'
 import { IconAlertTriangle } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
-import { decidingRun } from '../../jobs/schedules/last-runs.ts'
-import { useSchedules } from './use-schedules.ts'
+import { decidingRun, FILE_MISSING } from '../../jobs/schedules/last-runs.ts'
+import { useSchedules, useSchedulesWithoutFile } from './use-schedules.ts'
 
 const MAX_NAMED = 3
 
-/** Names the schedules that are on, and whose last run failed or was skipped. */
+/** Names the schedules that are on, and whose file is missing or whose last run failed or was skipped. */
 export function FailingSchedules(): ReactNode {
+  const missing = useSchedulesWithoutFile()
   const failing = (useSchedules().data ?? []).flatMap(({ id, name, enabled, lastRuns }) => {
-    const run = decidingRun(lastRuns)
+    const run = missing.includes(id) ? { job: null, problem: FILE_MISSING } : decidingRun(lastRuns)
     return enabled && run?.problem ? [{ id, name, ...run }] : []
   })
   if (failing.length === 0) return null

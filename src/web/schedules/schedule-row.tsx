@@ -18,15 +18,18 @@ import { ScheduleActions } from './schedule-actions.tsx'
 import type { ScheduleView } from './schedule-view.ts'
 import { useChangeSchedule } from './use-schedules.ts'
 import { hasDocument } from '../../jobs/requests/job-result.ts'
+import { FILE_MISSING } from '../../jobs/schedules/last-runs.ts'
 import { RunHistory } from './run-history.tsx'
 
 /** A schedule as a row, or as a card on a narrow screen. `now` is the server's time in ms. */
 export function ScheduleRow({
   schedule,
+  lacksFile,
   now,
   onGone,
 }: {
   schedule: ScheduleView
+  lacksFile: boolean
   now: number
   onGone: () => void
 }): ReactNode {
@@ -42,6 +45,11 @@ export function ScheduleRow({
           <div className={rows['whatText']}>
             <RowName lineClamp={2}>{name}</RowName>
             <WhatNote job={request} />
+            {lacksFile && (
+              <Text size="xs" c="var(--mantine-color-error)">
+                {FILE_MISSING} Choose the file under “Edit…”.
+              </Text>
+            )}
             {python != null && <PathNote title="Python" path={python} />}
             {request.r !== null && <PathNote title="R" path={request.r} />}
             {request.notify?.documentTo && (

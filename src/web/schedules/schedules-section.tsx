@@ -13,7 +13,7 @@ import { LoadProblem } from '../shell/load-problem.tsx'
 import { useFocusRescue, usePageHeading } from '../shell/page.tsx'
 import { ScheduleRow } from './schedule-row.tsx'
 import type { ScheduleView } from './schedule-view.ts'
-import { useSchedules } from './use-schedules.ts'
+import { useSchedules, useSchedulesWithoutFile } from './use-schedules.ts'
 import rows from '../list/rows.module.css'
 
 export function SchedulesSection(): ReactNode {
@@ -80,6 +80,7 @@ function ScheduleTable({
 }): ReactNode {
   const now = useNow(10_000)
   const [{ density }] = useSettings()
+  const missing = useSchedulesWithoutFile()
   return (
     <CardTable
       label="Schedules"
@@ -89,7 +90,13 @@ function ScheduleTable({
       data-density={density}
     >
       {schedules.map((schedule) => (
-        <ScheduleRow key={schedule.id} schedule={schedule} now={now} onGone={onGone} />
+        <ScheduleRow
+          key={schedule.id}
+          schedule={schedule}
+          lacksFile={missing.includes(schedule.id)}
+          now={now}
+          onGone={onGone}
+        />
       ))}
     </CardTable>
   )

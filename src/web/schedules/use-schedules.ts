@@ -9,7 +9,7 @@ import { useLocation } from 'wouter'
 import type { JobView } from '../api/job-view.ts'
 import { useServices } from '../api/services.tsx'
 import type { Items } from '../api/session-view.ts'
-import { usePostOnce } from '../api/use-read.ts'
+import { useItems, usePostOnce } from '../api/use-read.ts'
 import type { JobBody, JobChanges } from '../jobs/new/job-draft.ts'
 import { showProblem } from '../shell/show-problem.ts'
 import type { ScheduleRules, ScheduleView } from './schedule-view.ts'
@@ -35,6 +35,17 @@ export function useSchedules(): UseQueryResult<readonly ScheduleView[]> {
     },
     refetchInterval: ({ state }) => (state.status === 'error' ? RETRY_MS : READ_MS),
   })
+}
+
+/** Returns the ids of the schedules whose file is missing. It does not poll, because each check keeps a file server running. */
+export function useSchedulesWithoutFile(): readonly string[] {
+  const hasFiles = useSchedules().data?.some(({ request }) => request.script !== null) === true
+  const { data = [] } = useItems<{ id: string }>([...KEY, 'missing'], '/schedule-paths/missing', {
+    enabled: hasFiles,
+    staleTime: 0,
+    refetchOnWindowFocus: true,
+  })
+  return data.map(({ id }) => id)
 }
 
 /** Creates a schedule and opens the list of schedules. The caller reports a failure. */

@@ -15,7 +15,7 @@ import { mailsOfWorkAtRisk } from '../../nodes/work-at-risk.ts'
 import type { Task } from '../../system/task.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
 import type { NodeControls, Subject } from '../subject.ts'
-import type { HomesSubject } from './homes.ts'
+import { homeOf, type HomesSubject } from './homes.ts'
 import type { WorkSubject } from './work.ts'
 
 const QUEUE_EVERY_MS = 10_000
@@ -66,6 +66,7 @@ export function wireMail(
       jobs: work.jobStore,
       schedules: new PostgresScheduleStore({ database }),
       fileServers: homes.fileServers,
+      homeOf,
       audit,
     }),
     log,

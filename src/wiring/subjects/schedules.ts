@@ -1,5 +1,6 @@
 import type { Api } from '../../api/api.ts'
 import type { JobExtras } from '../../api/jobs/job-json.ts'
+import { schedulePathRoutes } from '../../api/jobs/schedule-paths.ts'
 import { scheduleRoutes } from '../../api/jobs/schedules.ts'
 import type { Audit } from '../../audit/audit-event.ts'
 import type { Clients } from '../../auth/clients.ts'
@@ -67,7 +68,7 @@ export function wireSchedules({ live, database, log }: OpenedNode, deps: Schedul
     schedules,
     /** Results of due schedules. */
     ticks: runSchedules.ticks,
-    routes: (api: Api) =>
+    routes(api: Api) {
       scheduleRoutes(api, {
         schedules,
         jobExtras,
@@ -79,7 +80,9 @@ export function wireSchedules({ live, database, log }: OpenedNode, deps: Schedul
         images: deps.images,
         audit,
         clientOf,
-      }),
+      })
+      schedulePathRoutes(api, { schedules, userFiles: homes.fileServers, audit, clientOf })
+    },
     tasks: [runSchedules],
   }
 }

@@ -130,6 +130,59 @@ await t.test('a schedule sends its notebook, and tells its owner when it fails',
 })
 
 await t.test(
+  'readers get HTML and the files of this run, and nothing after an early end',
+  async (t) => {
+    const script = join(scripts.directory, 'stock.ipynb')
+    const run = async (code: string) => {
+      await writeFile(script, parameterNotebook('hidden = 1', code))
+      const id = await atelier('schedule', 'run', 'Stock', '--id-only')
+      t.equal((await untilJob(user, id, { state: 'Finished' }, WAIT_LIMIT_MS)).exitCode, 0)
+      const [mail] = await until(async () => {
+        const rows = await cluster.db.query(
+          `select state from atelier.mail_deliveries where job = $1 and state <> 'waiting'`,
+          [id],
+        )
+        return rows.length > 0 && rows
+      })
+      return mail
+    }
+    const toReader = () => mails.filter(({ recipients }) => recipients === 'eva@example.org')
+    await writeFile(script, parameterNotebook('hidden = 1'))
+    const words =
+      '--name Stock --html without-code --keep 1 --send-to eva@example.org --send-file *.csv'
+    await atelier('schedule', 'create', script, '--cron', '0 0 29 2 *', ...words.split(' '))
+    await run('open("monday.csv", "w").write("1")')
+    t.match(await run('import sys; sys.exit(0)'), { state: 'failed' })
+    await run('open("tuesday.csv", "w").write("2")')
+    await run('pass')
+    t.match((await untilMail(/^Not sent: Stock/)).text, 'did not write *.csv')
+    t.strictSame(
+      toReader().map(({ attachments }) => attachments.map(({ filename }) => filename)),
+      [['stock.html', 'monday.csv'], ['stock.html', 'tuesday.csv'], ['stock.html']],
+    )
+    t.notMatch(
+      Buffer.from(toReader()[0]?.attachments[0]?.content as ArrayBuffer).toString(),
+      '>hidden<',
+    )
+    const edit = ['schedule', 'edit', 'Stock', '--no-send-to', '--no-html', '--json']
+    const { request } = JSON.parse(await atelier(...edit)) as ScheduleJson
+    t.strictSame([request.notify, request.results], [undefined, { keep: 1 }])
+
+    const table = await scripts.write('table.sh', 'echo 3 >table.tsv')
+    await atelier(
+      'job',
+      'submit',
+      table,
+      '--send-to',
+      'eva@example.org',
+      '--send-file',
+      'table.tsv',
+    )
+    t.equal((await untilMail(/^table.sh/)).attachments[0]?.filename, 'table.tsv')
+  },
+)
+
+await t.test(
   'if the sending node is killed, the mail is repeated with its Message-ID',
   async (t) => {
     faults.isSilent = true

@@ -3,8 +3,9 @@
 set -euo pipefail
 cache=$(sh "$(dirname "$0")/../../fixtures/cache.sh")
 environment=$cache/reports-python
-if [ ! -e "$environment/complete" ]; then
+if [ ! -e "$environment/wheels/complete" ]; then
   "$cache/ides/jupyter/venv/bin/python" -m venv --clear "$environment"
-  "$environment/bin/pip" install --quiet --only-binary=:all: ipykernel joblib numba papermill
-  touch "$environment/complete"
+  "$environment/bin/pip" install --quiet --only-binary=:all: ipykernel joblib numba papermill plotly
+  "$environment/bin/pip" download --quiet --only-binary=:all: --dest "$environment/wheels" ipykernel nbclient papermill pyyaml
+  touch "$environment/wheels/complete"
 fi

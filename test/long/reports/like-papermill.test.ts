@@ -64,3 +64,101 @@ t.test('a notebook in R gets the types of its defaults', async (t) => {
     stdout: `5e-08 integer FALSE ${GIVEN.title} B C`,
   })
 })
+
+/** For each parameter: its default, what the job gets, and the same value in YAML for papermill. */
+const TYPES = {
+  python: {
+    whole: ['1', '12', '12'],
+    fraction: ['0.5', '2', '2.0'],
+    flag: ['True', 'false', 'false'],
+    text: ['"a"', '007', '"007"'],
+    word: ['"a"', 'None', '"None"'],
+    'label: str | None': ['None', 'None', 'null'],
+    'region: "Optional[str]"': ['"North"', 'None', 'null'],
+    'code: str | None': ['None', '007', '"007"'],
+    'limit: int | None': ['5', 'None', 'null'],
+    free: ['None', '1.5', '1.5'],
+    sizes: ['[1]', '[100000, 300000]', '[100000, 300000]'],
+    model: ['{}', '{"rate": 0.1, "on": null}', '{rate: 0.1, "on": null}'],
+  },
+  R: {
+    number: ['1', '300000', '300000'],
+    flag: ['TRUE', 'false', 'false'],
+    text: ['"a"', '007', '"007"'],
+    free: ['NULL', '300000', '300000'],
+    nothing: ['1', 'NULL', 'null'],
+    most: ['Inf', '3', '3'],
+    sizes: ['c(1, 2)', '[100000, 300000]', '[100000, 300000]'],
+    genes: ['c("A")', '["B", "007"]', '["B", "007"]'],
+    computed: ['seq(1, 2, 0.5)', '[100000, 3]', '[100000, 3]'],
+    model: ['list(n = 1)', '{"n": 100000}', '{n: 100000}'],
+  },
+} as const
+
+for (const language of ['python', 'R'] as const) {
+  t.test(
+    `each type of default in ${language} gets the value that papermill gives it`,
+    async (t) => {
+      const rows = Object.entries<readonly [string, string, string]>(TYPES[language]).map(
+        ([declaration, [value, given, yaml]]) => ({
+          name: declaration.replace(/:.*/, ''),
+          line: `${declaration} = ${value}`,
+          given,
+          yaml,
+        }),
+      )
+      // papermill makes lists of R, where the job keeps the vector of the default.
+      const print = (name: string) =>
+        language === 'R' ? `dput(unlist(${name}))` : `print(repr(${name}))`
+      const project = twinProject(t, {
+        'a.ipynb': parameterNotebook(
+          rows.map(({ line }) => line).join('\n'),
+          rows.map(({ name }) => print(name)).join('\n'),
+          language,
+        ),
+      })
+      const yaml = rows.map((row) => `${row.name}: ${row.yaml}`).join('\n')
+      await project.byHand([PAPERMILL, 'a.ipynb', 'plain.ipynb', '-y', yaml])
+      const args = rows.map(({ name, given }) => `${name}=${given}`)
+      t.match(await project.asJob('a.ipynb', { args }), { exitCode: 0 })
+      t.strictSame(resultOf(project.read('a.job1.ipynb')), resultOf(project.read('plain.ipynb')))
+    },
+  )
+}
+
+t.test('sys.exit ends a notebook with the result that papermill has', async (t) => {
+  for (const code of ['0', '3']) {
+    const project = twinProject(t, {
+      'a.ipynb': parameterNotebook(`import sys; sys.exit(${code})`, 'print("later")'),
+    })
+    const { exitCode } = await project.byHand([PAPERMILL, 'a.ipynb', 'plain.ipynb'])
+    t.match(await project.asJob('a.ipynb'), { exitCode, stdout: /^$/ }, code)
+  }
+})
+
+t.test("IPython's exit ends a notebook", async (t) => {
+  for (const exitCode of [0, 1]) {
+    const project = twinProject(t, {
+      'a.ipynb': parameterNotebook(`exit(${exitCode})`, 'print("later")'),
+    })
+    t.match(await project.asJob('a.ipynb'), { exitCode, stdout: /^$/ })
+  }
+})
+
+t.test('quit ends a notebook in R as it ends a script', async (t) => {
+  for (const call of ['quit(status = 3)', 'try(q("no"))']) {
+    const [first, second] = [
+      `if (TRUE) { cat("before\\n"); ${call}; cat("after") }`,
+      'cat("later")',
+    ]
+    const project = twinProject(t, {
+      'a.ipynb': parameterNotebook(first, second, 'R'),
+      'a.R': `${first}\n${second}\n`,
+    })
+    const { exitCode, stdout } = await project.byHand(['Rscript', 'a.R'])
+    const job = await project.asJob('a.ipynb')
+    t.strictSame([job.exitCode, job.stdout], [exitCode, stdout], job.stderr)
+  }
+  const project = twinProject(t, { 'a.ipynb': parameterNotebook('base::quit()', 'cat(1)', 'R') })
+  t.match(await project.asJob('a.ipynb'), { exitCode: 1, stderr: /unknown status/, stdout: /^$/ })
+})

@@ -38,6 +38,7 @@ export function toJob(row: JobRow): WorkbenchJob {
     ...(row.image_digest != null && { imageDigest: row.image_digest }),
     webhook: row.webhook,
     ...(row.notify != null && { notify: row.notify }),
+    ...(row.results != null && { results: row.results }),
     schedule: row.schedule,
     tick: row.tick,
     ...(row.idempotency_key != null && {
@@ -137,10 +138,10 @@ export function newJobColumns(
     idempotency_key: marks.key,
     idempotency_fingerprint: marks.fingerprint,
   }
-  const { args, environment, limits, options, batch = null, notify = null } = job
+  const { args, environment, limits, options, batch = null, notify = null, results = null } = job
   return [
     ...columnsOf(texts, 'text'),
-    ...columnsOf({ args, environment, limits, options, batch, notify }, 'jsonb'),
+    ...columnsOf({ args, environment, limits, options, batch, notify, results }, 'jsonb'),
     { name: 'follows_first_line', type: 'boolean', value: job.followsFirstLine ?? null },
     { name: 'tick', type: 'timestamptz', value: job.tick },
   ]

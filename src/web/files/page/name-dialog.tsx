@@ -3,6 +3,7 @@ import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState, type FormEvent, type ReactNode } from 'react'
 import type { NamedPath } from '../../../files/protocol.ts'
 import { useServices } from '../../api/services.tsx'
+import { offerToFollow } from '../../schedules/follow-moves.tsx'
 import { DialogButtons } from '../../shell/buttons.tsx'
 import { Problem } from '../../shell/load-problem.tsx'
 import { FOLDERS } from './folder-query.ts'
@@ -38,10 +39,15 @@ function NameForm({ naming, onClose }: { naming: Naming; onClose: () => void }):
   const queries = useQueryClient()
   const [name, setName] = useState(naming.kind === 'rename' ? naming.entry.name : '')
   const save = useMutation({
-    mutationFn: () =>
-      naming.kind === 'rename'
-        ? api.request('POST', '/files/rename', { body: { path: naming.entry.path, name } })
-        : api.request('POST', '/files/folders', { body: { folder: naming.folder, name } }),
+    async mutationFn() {
+      if (naming.kind === 'folder') {
+        await api.request('POST', '/files/folders', { body: { folder: naming.folder, name } })
+        return
+      }
+      const body = { path: naming.entry.path, name }
+      const renamed = await api.request<NamedPath>('POST', '/files/rename', { body })
+      void offerToFollow(api, [{ from: body.path, to: renamed.path }])
+    },
     onSuccess: async () => {
       onClose()
       await queries.invalidateQueries({ queryKey: FOLDERS })

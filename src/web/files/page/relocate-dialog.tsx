@@ -4,6 +4,7 @@ import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState, type ReactNode } from 'react'
 import type { Moved, NamedPath, Relocation } from '../../../files/protocol.ts'
 import { useServices } from '../../api/services.tsx'
+import { offerToFollow } from '../../schedules/follow-moves.tsx'
 import { Problem } from '../../shell/load-problem.tsx'
 import { Hint } from '../../shell/texts.ts'
 import { FileBrowser } from '../file-browser.tsx'
@@ -65,6 +66,14 @@ export function RelocateDialog({
       if (all.length > 0) onProgress(`${done} ${counted(all)} to ${folder}.`)
       report(`Not everything could be ${done.toLowerCase()}`, failed)
       showNotes(items)
+      if (operation === 'move') {
+        void offerToFollow(
+          api,
+          items.flatMap(({ path, newPath }) =>
+            newPath === null ? [] : { from: path, to: newPath },
+          ),
+        )
+      }
       if (existing.length === 0) onClose()
       else setConflict({ entries: existing, folder })
     },

@@ -67,6 +67,8 @@ export function JobFacts({ job }: { job: JobView }): ReactNode {
         )}
       </Fact>
       <Fact term="Readers">{job.notify?.documentTo?.join(', ') ?? null}</Fact>
+      <Fact term="Files for the readers">{job.notify?.files?.join(', ') ?? null}</Fact>
+      <Fact term="Folder for results">{job.results?.folder ?? null}</Fact>
       <Fact term="Image" wide>
         {job.imageDigest === undefined ? (
           (job.options?.image ?? null)

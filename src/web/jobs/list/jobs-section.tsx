@@ -12,12 +12,17 @@ import { JobList } from './job-list.tsx'
 
 const ADDRESS = { path: '/jobs', parse: parseFilter, write: filterQuery }
 
-/** The user's jobs, with a button for a new one. `?again=<id>` in the address opens the form with a copy of a job. */
+/**
+ * The user's jobs, with a button for a new one. `?again=<id>` in the address opens the form with a copy of a job.
+ * IDEs open it with `jobDialogAddress` of ides/page-api.js.
+ */
 export function JobsSection(): ReactNode {
   const heading = usePageHeading('Jobs')
   const [filter, setFilter] = useAddressFilter(ADDRESS)
   const [, navigate] = useLocation()
-  const again = new URLSearchParams(useSearch()).get('again')
+  const search = new URLSearchParams(useSearch())
+  const again = search.get('again')
+  const script = search.get('script')
   const [choosing, setChoosing] = useState(false)
   // The dialog keeps its content during its closing animation.
   const [like, setLike] = useState(again)
@@ -30,7 +35,8 @@ export function JobsSection(): ReactNode {
   const close = (): void => {
     setChoosing(false)
     const query = filterQuery(filter)
-    if (again !== null) navigate(query === '' ? '/jobs' : `/jobs?${query}`, { replace: true })
+    if (again !== null || script !== null)
+      navigate(query === '' ? '/jobs' : `/jobs?${query}`, { replace: true })
   }
   useShortcuts({ n: open })
   return (
@@ -47,6 +53,16 @@ export function JobsSection(): ReactNode {
         like={like}
         onClose={close}
       />
+      {script !== null && (
+        <NewJobDialog
+          opened
+          scheduled={search.has('repeat')}
+          like={null}
+          start={{ script }}
+          session={search.get('from')}
+          onClose={close}
+        />
+      )}
     </>
   )
 }

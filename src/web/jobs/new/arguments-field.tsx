@@ -1,8 +1,12 @@
 import { Textarea } from '@mantine/core'
 import type { ReactNode } from 'react'
+import type { DeclaredParameter } from '../../../jobs/requests/expected-programs.ts'
 import { FinePrint } from '../../shell/texts.ts'
 import { parseArguments } from './arguments.ts'
 import styles from './new-job.module.css'
+import { parameterProblem } from './parameter-problem.ts'
+
+const MAX_DEFAULT_LENGTH = 200
 
 /** A field for arguments in shell syntax, with a list of the parsed arguments. */
 export function ArgumentsField({
@@ -10,6 +14,7 @@ export function ArgumentsField({
   onChange,
   disabled,
   takesParameters,
+  declared,
   error,
 }: {
   value: string
@@ -17,10 +22,17 @@ export function ArgumentsField({
   /** The reason why arguments are not possible; null if they are. */
   disabled: string | null
   takesParameters: boolean
+  /** The parameters of the document, if they are known. */
+  declared: readonly DeclaredParameter[] | undefined
   error: string | undefined
 }): ReactNode {
   const { args, problem } = parseArguments(value)
-  const reported = error ?? problem
+  // The name that the user is typing has no = yet.
+  const mistyped = parameterProblem(
+    args.filter((argument) => argument.includes('=')),
+    declared,
+  )
+  const reported = error ?? problem ?? mistyped
   return (
     <div>
       <Textarea
@@ -44,6 +56,18 @@ export function ArgumentsField({
         classNames={{ input: styles['mono'] ?? '' }}
         onChange={(event) => onChange(event.currentTarget.value)}
       />
+      {declared !== undefined && declared.length > 0 && (
+        <div className={styles['understood']}>
+          <FinePrint id="declared-parameters">Defaults of the document:</FinePrint>
+          <ol aria-labelledby="declared-parameters">
+            {declared.map(({ name, default: text }) => (
+              <li key={name}>
+                <code>{text === '' ? name : `${name} = ${text.slice(0, MAX_DEFAULT_LENGTH)}`}</code>
+              </li>
+            ))}
+          </ol>
+        </div>
+      )}
       {args.length > 0 && disabled === null && (
         <div className={styles['understood']}>
           <FinePrint id="arguments-understood">

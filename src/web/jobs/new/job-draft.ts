@@ -1,11 +1,12 @@
 import type { ScheduleJson } from '../../../api/jobs/schedule-json.ts'
-import type { JobKind, Notify } from '../../../jobs/workbench-job.ts'
+import type { JobKind, Notify, Results } from '../../../jobs/workbench-job.ts'
 import { kindOfFile } from '../../../jobs/requests/file-kinds.ts'
 import { fullPath, pathProblem } from '../../files/home-paths.ts'
 import { RESOURCE_FIELDS, type RequestedResources } from '../../resources/resource-draft.ts'
 import { argumentsText, parseArguments } from './arguments.ts'
 import type { WebhookFormat } from '../../../deliveries/webhooks/chat-message.ts'
-import { notifyField } from '../../../jobs/requests/job-request.ts'
+import { notifyField, type ResultsEdit, resultsField } from '../../../jobs/requests/job-request.ts'
+import { hasDocument } from '../../../jobs/requests/job-result.ts'
 
 /** An environment variable in the form; values are never stored in the browser. */
 export interface VariableDraft {
@@ -32,6 +33,11 @@ export interface JobDraft {
   readonly mail: boolean
   /** The addresses that get the document, as they were typed. */
   readonly readers: string
+  /** The files that they also get, one on each line. */
+  readonly files: string
+  readonly resultsFolder: string
+  readonly html: NonNullable<Results['html']> | null
+  readonly keep: number | null
 }
 
 /** The request of an existing job or schedule, to fill the form with. */
@@ -50,6 +56,7 @@ export interface JobBody extends RequestedResources {
   readonly r?: string
   readonly webhook?: string
   readonly notify?: Notify
+  readonly results?: ResultsEdit | undefined
 }
 
 /** The fields of the form that can show a problem. */
@@ -67,6 +74,7 @@ export const JOB_FIELDS = [
   'name',
   'webhook',
   'notify',
+  'results',
 ] as const
 
 export type JobField = (typeof JOB_FIELDS)[number]
@@ -85,6 +93,10 @@ export const EMPTY_DRAFT: JobDraft = {
   webhookFormat: 'json',
   mail: false,
   readers: '',
+  files: '',
+  resultsFolder: '',
+  html: null,
+  keep: null,
 }
 
 /** Fills a form from an existing job. The API never returns environment values, so they are empty. */
@@ -106,16 +118,22 @@ export function draftLike(known: KnownRequest): JobDraft {
     webhookFormat: known.notify?.webhookFormat ?? 'json',
     mail: known.notify?.mail ?? false,
     readers: known.notify?.documentTo?.join(', ') ?? '',
+    files: known.notify?.files?.join('\n') ?? '',
+    resultsFolder: known.results?.folder ?? '',
+    html: known.results?.html ?? null,
+    keep: known.results?.keep ?? null,
   }
 }
 
 /** Returns a draft whose paths have the home folder in place of `~`. */
 export function withFullPaths(draft: JobDraft, home: string | null): JobDraft {
-  const { script, workingDirectory } = draft
+  const { script, workingDirectory, resultsFolder, files } = draft
   return {
     ...draft,
     script: fullPath(script, home),
     workingDirectory: fullPath(workingDirectory, home),
+    resultsFolder: fullPath(resultsFolder, home),
+    files: files.replaceAll(/.+/g, (line) => fullPath(line, home)),
   }
 }
 
@@ -146,6 +164,8 @@ export function findProblems(draft: JobDraft): Partial<Record<JobField, string>>
   } else if (double !== undefined) problems.environment = `${double} is set twice.`
   const wrongFolder = pathProblem(workingDirectory)
   if (wrongFolder !== undefined) problems.workingDirectory = wrongFolder
+  const wrongResults = pathProblem(resultsOf(draft).folder ?? '')
+  if (wrongResults !== undefined) problems.results = wrongResults
   if (webhook.trim() !== '' && !/^https?:\/\/[^\s/]/i.test(webhook.trim())) {
     problems.webhook = 'Enter a URL that starts with https:// or http://.'
   }
@@ -179,14 +199,25 @@ export function toBody(
       r: chosen.r ?? '',
     }),
     ...notifyField(notifyOf(draft)),
+    ...resultsField(resultsOf(draft)),
     ...chosen.resources,
   }
 }
 
-function notifyOf({ mail, readers, webhook, webhookFormat }: JobDraft): Notify {
+function resultsOf(draft: JobDraft): ResultsEdit {
+  const kind = kindOf(draft)
+  const { resultsFolder, html, keep } = hasDocument(kind) ? draft : EMPTY_DRAFT
+  return { folder: resultsFolder.trim() || null, html: kind === 'notebook' ? html : null, keep }
+}
+
+function notifyOf({ mail, readers, files, webhook, webhookFormat }: JobDraft): Notify {
   return {
     mail,
     documentTo: readers.match(/[^\s,;]+/g) ?? [],
+    files: files
+      .split('\n')
+      .map((line) => line.trim())
+      .filter(Boolean),
     webhookFormat: webhook.trim() === '' ? 'json' : webhookFormat,
   }
 }
@@ -203,7 +234,7 @@ export type JobChanges = Omit<
  */
 export function toChanges(
   draft: JobDraft,
-  known: Pick<KnownRequest, 'environmentNames' | 'kernel' | 'notify'>,
+  known: Pick<KnownRequest, 'environmentNames' | 'kernel' | 'notify' | 'results'>,
   chosen: Parameters<typeof toBody>[1],
 ): JobChanges {
   const { environment = {}, name: _, ...body } = toBody(draft, chosen)
@@ -225,6 +256,7 @@ export function toChanges(
     webhook: null,
     ...body,
     ...(known.notify && { notify: notifyOf(draft) }),
+    ...(known.results && { results: resultsOf(draft) }),
     environment: Object.fromEntries([...gone.map((name) => [name, null] as const), ...typed]),
   }
 }

@@ -19,16 +19,19 @@ import type { JobChoices } from './job-choices.ts'
 import { WhatFields } from './what-fields.tsx'
 import { hasDocument } from '../../../jobs/requests/job-result.ts'
 import { NotifyFields } from './notify-fields.tsx'
+import { ResultFields } from './result-fields.tsx'
 
 const HIDDEN = ['name', 'workingDirectory', 'webhook', 'notify', 'environment'] as const
 
 /** All fields of a job. Rarely needed ones are collapsed until the user opens them or one has a problem. */
 export function JobFields({
   form,
+  isSchedule,
   choices,
   unknownValues,
 }: {
   form: JobForm
+  isSchedule: boolean
   choices: JobChoices | undefined
   /** The hint for variables without a value. */
   unknownValues: string
@@ -38,7 +41,7 @@ export function JobFields({
   const [opened, setOpened] = useState(
     () =>
       draft.environment.length > 0 ||
-      draft.name + draft.workingDirectory + draft.webhook + draft.readers !== '' ||
+      draft.name + draft.workingDirectory + draft.webhook + draft.readers + draft.files !== '' ||
       draft.mail,
   )
   const mustOpen = HIDDEN.some((field) => problems[field] !== undefined)
@@ -55,8 +58,10 @@ export function JobFields({
         onChange={(args) => change({ args })}
         disabled={withoutArguments(draft, choices)}
         takesParameters={hasDocument(kindOf(draft))}
+        declared={form.programs.parameters}
         error={problems.args}
       />
+      <ResultFields form={form} isSchedule={isSchedule} />
       <VersionChoice choice={form.versions} />
       <KernelField form={form} />
       <JobWarnings warnings={form.programs.warnings} />

@@ -24,7 +24,7 @@ import { jobsLeft, type JobsLeft } from './jobs-left.ts'
 import styles from './new-job.module.css'
 import { problemsByField } from './problems-by-field.ts'
 import { useJobChoices } from './use-job-choices.ts'
-import { useJobForm } from './use-job-form.ts'
+import { type JobPrograms, useJobForm } from './use-job-form.ts'
 import { Problem } from '../../shell/load-problem.tsx'
 
 const FIELDS = [...JOB_FIELDS, 'cron', 'timeZone'] as const
@@ -32,6 +32,7 @@ const FIELDS = [...JOB_FIELDS, 'cron', 'timeZone'] as const
 export function JobForm({
   like,
   start,
+  programs,
   scheduled: scheduledFirst,
   onClose,
 }: {
@@ -39,6 +40,8 @@ export function JobForm({
   like: KnownRequest | null
   /** Fields that an empty form starts with. */
   start?: Partial<JobDraft> | undefined
+  /** The versions and resources that an empty form starts with. */
+  programs?: JobPrograms
   /** True to start with a schedule. */
   scheduled: boolean
   onClose: () => void
@@ -54,7 +57,7 @@ export function JobForm({
   const create = useCreateSchedule(onClose)
   const sending = scheduled ? create : submit
   const choices = useJobChoices({ watched: true })
-  const form = useJobForm(like, sending.error, choices.data?.clusters, start)
+  const form = useJobForm(like, sending.error, choices.data?.clusters, start, programs)
   const reported = problemsByField(sending.error, FIELDS)
   const left = choices.data === undefined ? null : jobsLeft(choices.data.limits)
   const element = useRef<HTMLFormElement>(null)
@@ -92,6 +95,7 @@ export function JobForm({
         {!scheduled && left !== null && <JobsNotice left={left} />}
         <JobFields
           form={form}
+          isSchedule={scheduled}
           choices={choices.data}
           unknownValues="Earlier values are not shown. Type them again, or use Run again, which keeps them."
         />

@@ -1,6 +1,8 @@
 import { Modal, Skeleton, Stack } from '@mantine/core'
-import type { ReactNode } from 'react'
+import type { ComponentProps, ReactNode } from 'react'
+import { DEFAULT_ID } from '../../../ides/environments/language-version.ts'
 import { useJob } from '../../api/job-queries.ts'
+import { useSession } from '../../api/queries.ts'
 import { LoadProblem } from '../../shell/load-problem.tsx'
 import type { DialogProps } from '../../shell/question-dialog.tsx'
 import type { JobDraft } from './job-draft.ts'
@@ -12,13 +14,16 @@ export function NewJobDialog({
   scheduled,
   like,
   start,
+  session = null,
   onClose,
 }: DialogProps & {
   scheduled: boolean
   /** The id of the job to copy; null for an empty form. */
   like: string | null
   /** Fields that an empty form starts with. */
-  start?: Partial<JobDraft>
+  start?: Partial<JobDraft> | undefined
+  /** The id of the session whose Python, R and resources the form starts with. */
+  session?: string | null
 }): ReactNode {
   return (
     <Modal
@@ -29,10 +34,12 @@ export function NewJobDialog({
       // A click outside must not discard typed text.
       closeOnClickOutside={false}
     >
-      {like === null ? (
-        <JobForm like={null} start={start} scheduled={scheduled} onClose={onClose} />
-      ) : (
+      {like !== null ? (
         <LikeJob id={like} onClose={onClose} />
+      ) : session !== null ? (
+        <LikeSession id={session} start={start} scheduled={scheduled} onClose={onClose} />
+      ) : (
+        <JobForm like={null} start={start} scheduled={scheduled} onClose={onClose} />
       )}
     </Modal>
   )
@@ -47,6 +54,25 @@ function LikeJob({ id, onClose }: { id: string; onClose: () => void }): ReactNod
   if (error !== null) {
     return <LoadProblem title="The job could not be loaded" error={error} onRetry={refetch} />
   }
+  return <Loading />
+}
+
+function LikeSession({
+  id,
+  ...form
+}: { id: string } & Omit<ComponentProps<typeof JobForm>, 'like'>): ReactNode {
+  const { data, error, refetch } = useSession(id)
+  if (data !== undefined) {
+    const python = data.python === DEFAULT_ID ? null : data.python
+    return <JobForm like={null} programs={{ ...data, python }} {...form} />
+  }
+  if (error !== null) {
+    return <LoadProblem title="The session could not be loaded" error={error} onRetry={refetch} />
+  }
+  return <Loading />
+}
+
+function Loading(): ReactNode {
   return (
     <Stack gap="sm" aria-busy>
       <Skeleton height={36} radius="md" />

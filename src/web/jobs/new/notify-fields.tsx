@@ -1,4 +1,4 @@
-import { Input, NativeSelect, TextInput } from '@mantine/core'
+import { Input, NativeSelect, Textarea, TextInput } from '@mantine/core'
 import type { ReactNode } from 'react'
 import type { WebhookFormat } from '../../../deliveries/webhooks/chat-message.ts'
 import { hasDocument } from '../../../jobs/requests/job-result.ts'
@@ -44,14 +44,25 @@ export function NotifyFields({
           onChange={(mail) => onChange({ mail })}
         />
       )}
-      {((hasMail && hasDocument(kindOf(draft))) || draft.readers !== '') && (
+      {(hasMail || draft.readers !== '') && (
         <TextInput
-          label="Send the document to"
+          label={hasDocument(kindOf(draft)) ? 'Send the document to' : 'Send files to'}
           description="Addresses, separated by commas. They get it only if the job succeeds."
           spellCheck={false}
           value={draft.readers}
           error={draft.readers !== '' && error}
           onChange={(event) => onChange({ readers: event.currentTarget.value })}
+        />
+      )}
+      {draft.readers + draft.files !== '' && (
+        <Textarea
+          label="Files for the readers"
+          description="One path or pattern on each line, from the working directory. Readers get only files that this run has written."
+          placeholder="out/sales-*.csv"
+          rows={2}
+          spellCheck={false}
+          value={draft.files}
+          onChange={(event) => onChange({ files: event.currentTarget.value })}
         />
       )}
       {draft.readers === '' && error !== undefined && (

@@ -27,8 +27,13 @@ import {
   siteImageOf,
   useResources,
 } from '../../resources/use-resources.ts'
+import { hasDocument } from '../../../jobs/requests/job-result.ts'
+import { parseArguments } from './arguments.ts'
+import { parameterProblem } from './parameter-problem.ts'
 import { problemsByField } from './problems-by-field.ts'
 import { type ProgramsPreview, useDirectives, usePrograms } from './use-previews.ts'
+
+export type JobPrograms = Pick<KnownRequest, 'python' | 'r' | 'cluster' | 'profile' | 'options'>
 
 export interface JobForm {
   readonly draft: JobDraft
@@ -48,7 +53,7 @@ export interface JobForm {
 }
 
 /**
- * Manages the job form, filled from `like` if given, else from `start`; `error` is the last error of
+ * Manages the job form, filled from `like` if given, else from `start` and `first`; `error` is the last error of
  * the server. `clusters` is undefined until known.
  */
 export function useJobForm(
@@ -56,6 +61,7 @@ export function useJobForm(
   error: Error | null,
   clusters: readonly ClusterChoice[] | undefined,
   start: Partial<JobDraft> = {},
+  first: JobPrograms | null = like,
 ): JobForm {
   const [typed, setDraft] = useState(() =>
     like === null ? { ...EMPTY_DRAFT, ...start } : draftLike(like),
@@ -63,13 +69,13 @@ export function useJobForm(
   const draft = withFullPaths(typed, useHome())
   const [tried, setTried] = useState(false)
   const kind = kindOf(draft)
-  const resources = useResources(clusters, like === null ? NO_CHOICE : resourcesLike(like))
+  const resources = useResources(clusters, first === null ? NO_CHOICE : resourcesLike(first))
   const folder = draft.workingDirectory.trim() || draft.script.replace(/[^/]*$/, '')
   const place = { folder, isElsewhere: runsElsewhere(resources), image: siteImageOf(resources) }
   const versions = useVersionChoice(
     (language, all) => jobVersions(kind, language, all),
     place,
-    like,
+    first,
   )
   const chosen = { ...versions.wanted, resources: resources.wanted }
   const directives = useDirectives(toBody(draft, chosen), kind)
@@ -79,7 +85,10 @@ export function useJobForm(
   const { cpus: _, ...others } = resources.problems
   // A batch script can say itself how many processors it needs.
   const leavesCpus = directives?.total != null && chosen.resources.options?.cpus == null
+  const mistyped =
+    hasDocument(kind) && parameterProblem(parseArguments(draft.args).args, programs.parameters)
   const found = {
+    ...(mistyped && { args: mistyped }),
     ...(leavesCpus ? others : resources.problems),
     ...(lacksKernel && { kernel: 'Choose a kernel.' }),
     ...findProblems(draft),

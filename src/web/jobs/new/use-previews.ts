@@ -2,6 +2,7 @@ import { useDebouncedValue } from '@mantine/hooks'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import type { DirectivesJson } from '../../../api/jobs/job-directives.ts'
 import type { ExpectedPrograms } from '../../../jobs/requests/expected-programs.ts'
+import { hasDocument } from '../../../jobs/requests/job-result.ts'
 import type { JobKind } from '../../../jobs/workbench-job.ts'
 import { useServices } from '../../api/services.tsx'
 import type { JobBody } from './job-draft.ts'
@@ -23,16 +24,20 @@ export function useDirectives(job: JobBody, kind: JobKind | null): DirectivesJso
     .data
 }
 
-/** Asks which of its programs a job would lack. A node cannot know that for a job that runs elsewhere. */
+/** Asks for the parameters of a job, and which of its programs it would lack. A node cannot know these for a job that runs elsewhere. */
 export function usePrograms(
   job: JobBody,
   kind: JobKind | null,
   isElsewhere: boolean,
 ): ProgramsPreview {
   const { script, workingDirectory, python, r } = job
-  const body =
-    hasFile(job, kind) && !isElsewhere ? { script, kind, workingDirectory, python, r } : null
-  const { data, isOutdated } = usePreview<ExpectedPrograms>('programs', body)
+  const body = isElsewhere ? { script, kind } : { script, kind, workingDirectory, python, r }
+  const isWanted = hasFile(job, kind) && (!isElsewhere || hasDocument(kind))
+  const { data, isOutdated } = usePreview<ExpectedPrograms>('programs', isWanted ? body : null)
+  if (isElsewhere) {
+    const parameters = isOutdated ? undefined : data?.parameters
+    return { ...(parameters && { parameters }), awaitsKernel: false }
+  }
   return isOutdated ? { awaitsKernel: kind === 'notebook' } : { ...data, awaitsKernel: false }
 }
 

@@ -1,0 +1,54 @@
+# shellcheck shell=sh
+# Runs after a job has stored the results in the arguments from $2 on. $1 is `complete`, or `incomplete` for a notebook that
+# has failed or ended early.
+. ./messages.sh
+
+# Prints the hosts from which the page $1 loads scripts. Those for formulas draw no figure, and neither do jQuery and an
+# unused require.js, which many pages name.
+print_script_hosts() {
+  harmless='mathjax|katex|polyfill|jquery'
+  grep -aq '^[[:space:]]*require(\[' -- "$1" || harmless="$harmless|require"
+  grep -aoE "(<script [^>]*src=|^[[:space:]]*import |^[[:space:]]*'plotly': \[)[\"'](https?:)?//[^\"']+" -- "$1" |
+    grep -viE "$harmless" | sed 's#^.*["'\'']\(https*:\)*//##; s#/.*##' | sort -u | paste -sd ' ' -
+}
+
+warn_of_scripts() {
+  hosts=$(print_script_hosts "$1")
+  [ -z "$hosts" ] ||
+    warn "${1##*/} does not contain the scripts from $hosts. Figures that need them are blank on the page Files, and for readers without internet."
+}
+
+print_digest() { { sha256sum <"$1"; } 2>/dev/null | cut -c-64; }
+
+# Removes the results that the record $1 lists, unless they have changed.
+remove_run() {
+  while IFS= read -r line; do
+    file=${line#* }
+    if [ ! -f "$file" ] || [ -L "$file" ]; then :
+    elif [ "$(print_digest "$file")" != "${line%% *}" ]; then say "The earlier result $file stays, because it was changed."
+    elif rm -f -- "$file"; then say "Removed the earlier result $file."
+    fi
+  done <"$1"
+  rm -f -- "$1"
+}
+
+# Records these results, and removes those of earlier runs. Each outcome has its own count, so failures remove no good result.
+keep_last_runs() {
+  records=$HOME/.local/state/atelier/schedule-results/$GIVEN_SCHEDULE/$outcome
+  if ! { mkdir -p -- "$records" && for file; do printf '%s %s\n' "$(print_digest "$file")" "$file"; done >"$records/$GIVEN_RUN"; } 2>/dev/null; then
+    warn "The schedule removes no earlier results, because the job cannot write to $records."
+    return
+  fi
+  set -- "$records"/*
+  while [ $# -gt "$GIVEN_KEEP" ]; do
+    [ "$1" = "$records/$GIVEN_RUN" ] || remove_run "$1"
+    shift
+  done
+}
+
+outcome=$1
+shift
+for file; do
+  case "$file" in *.html) warn_of_scripts "$file" ;; esac
+done
+if [ -n "$GIVEN_KEEP" ]; then keep_last_runs "$@"; fi

@@ -1,0 +1,109 @@
+import { rmSync, symlinkSync, utimesSync } from 'node:fs'
+import { dirname } from 'node:path'
+import t, { type Test } from 'tap'
+import { findReaderFiles } from '../../src/jobs/mail/reader-files.ts'
+import { jobRequest } from '../../src/jobs/requests/job-request.ts'
+import { withMovedPaths } from '../../src/jobs/schedules/moved-paths.ts'
+import { programText, withValues } from '../../src/system/program-text.ts'
+import { parameterProblem } from '../../src/web/jobs/new/parameter-problem.ts'
+import { type Files, twinProject } from '../fixtures/jobs/twin-project.ts'
+
+const AFTER_RESULTS = programText(
+  new URL('../../src/jobs/scripts/after-results.sh', import.meta.url),
+)
+
+/** Returns a project, and a function that runs after-results.sh for the next run of a schedule that keeps two. */
+function scheduleIn(t: Test, files: Files) {
+  const project = twinProject(t, files)
+  let runs = 0
+  const after = (outcome: string, name: string) => {
+    const values = { GIVEN_SCHEDULE: 's', GIVEN_KEEP: '2', GIVEN_RUN: String(++runs) }
+    return project.byHand([
+      'sh',
+      '-c',
+      withValues(AFTER_RESULTS, values),
+      'a',
+      outcome,
+      project.path(name),
+    ])
+  }
+  return { project, after }
+}
+
+t.test('readers get only the files that this run has written', async (t) => {
+  const project = twinProject(t, {
+    'out/old 1.csv': 'yesterday',
+    'out/same.csv': 'yesterday',
+    'stale.xlsx': 'yesterday',
+    'a.sh': `echo today >out/same.csv; cp -p 'out/old 1.csv' 'out/copy 2.csv'
+ln -s ../a.sh out/link.csv; touch 'out/a\n1 1 a.sh\nb.csv'`,
+  })
+  // The clock of this file server is ahead.
+  utimesSync(project.path('stale.xlsx'), 4e9, 4e9)
+  const job = { notify: { files: ['out/*.csv', 'stale.xlsx', project.path('out/same.csv')] } }
+  const find = (id: string) =>
+    findReaderFiles(
+      async (_user, script) => `${(await project.byHand(['sh', '-c', script])).stdout}\n`,
+      { ...jobRequest({ script: project.path('a.sh'), ...job }), id, user: 'ada' },
+      dirname(project.path('.')),
+    )
+  t.match(await project.asJob('a.sh', job), { exitCode: 0 })
+  const { written, unwritten } = await find('job1')
+  t.strictSame(
+    written.map(({ path }) => path),
+    ['out/copy 2.csv', 'out/same.csv'].map(project.path),
+  )
+  t.strictSame(unwritten, ['stale.xlsx'])
+  t.strictSame((await find('without-record')).written, [])
+})
+
+t.test(
+  'a schedule removes only its own unchanged results, and a failure removes no good one',
+  async (t) => {
+    const names = ['a', 'b', 'c', 'd', 'e', 'f', 'failed 1', 'failed 2', 'failed 3', 'other']
+    const { project, after } = scheduleIn(t, Object.fromEntries(names.map((name) => [name, 'x'])))
+    for (const name of 'ab') await after('complete', name)
+    for (const name of names.slice(6, 9)) await after('incomplete', name)
+    t.strictSame(project.list(), names.toSpliced(6, 1))
+    project.write({ b: 'with my notes' })
+    for (const name of 'cd') await after('complete', name)
+    rmSync(project.path('c'))
+    symlinkSync('other', project.path('c'))
+    for (const name of 'ef') await after('complete', name)
+    t.strictSame(project.list(), ['b', 'c', 'e', 'f', 'failed 2', 'failed 3', 'other'])
+  },
+)
+
+t.test('a page warns of the scripts of figures that it lacks, and of no others', async (t) => {
+  const tag = (url: string) => `<script type="text/javascript" src="${url}"></script>\n`
+  const usual = tag('https://a.example/require.min.js') + tag('https://b.example/MathJax.js')
+  const { after } = scheduleIn(t, {
+    'usual.html': usual,
+    'tag.html': usual + tag('https://c.example/plotly.js'),
+    'required.html': `${usual}  require(["plotly"], draw)\n`,
+  })
+  t.equal((await after('complete', 'usual.html')).stderr, '')
+  t.match((await after('complete', 'tag.html')).stderr, /Warning: tag.html .* from c.example\. /)
+  t.match((await after('complete', 'required.html')).stderr, /from a.example\. /)
+})
+
+t.test('a schedule follows a move with all its paths, and only with whole names', async (t) => {
+  const inFolder = (folder: string) =>
+    jobRequest({
+      script: `${folder}/a.ipynb`,
+      workingDirectory: folder,
+      keptEnvironment: `${folder}/.venv`,
+      args: ['data=/p/data'],
+      results: { folder: `${folder}/out`, keep: 2 },
+      notify: { files: [`${folder}/*.csv`, 'b.csv'] },
+    })
+  t.strictSame(withMovedPaths(inFolder('/p'), [{ from: '/p', to: '/q/$&' }]), inFolder('/q/$&'))
+  t.equal(withMovedPaths(inFolder('/p2'), [{ from: '/p', to: '/q' }]), undefined)
+})
+
+t.test('the dialog refuses a parameter that the document lacks', async (t) => {
+  const declared = [{ name: 'year', default: '2026' }]
+  t.equal(parameterProblem(['year=a=b'], declared), undefined)
+  t.match(parameterProblem(['yaer=1'], declared), 'no parameter “yaer”. It has: year.')
+  t.equal(parameterProblem(['yaer=1'], undefined), undefined)
+})
