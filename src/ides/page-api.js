@@ -267,3 +267,13 @@ function appLink(link) {
   if (port === '' || port === location.port || !OWN_HOST.test(hostname)) return String(link)
   return `${location.origin}/apps/${SESSION}/${port}${pathname}${search}${hash}`
 }
+
+/** Returns the address of Atelier's dialog for a job or schedule of this file, with the programs and resources of the session. */
+function jobDialogAddress(script, isSchedule) {
+  const query = new URLSearchParams({
+    script,
+    from: SESSION,
+    ...(isSchedule && { repeat: 'true' }),
+  })
+  return `${location.origin}/jobs?${query}`
+}

@@ -71,6 +71,7 @@ function menuPlugin({ IMainMenu }, { Dialog, Notification }, { Menu, Widget }) {
     activate(app, mainMenu) {
       const { commands } = app
       versionsScript.addVersionsCommand(app, { Dialog, Notification, Widget })
+      jobsScript.addJobCommands(app, { Dialog, Notification })
       commands.addCommand('atelier:home', {
         label: 'My Sessions',
         // Reuses the tab that it opened before.
@@ -82,8 +83,8 @@ function menuPlugin({ IMainMenu }, { Dialog, Notification }, { Menu, Widget }) {
       })
       const menu = new Menu({ commands })
       menu.title.label = 'Atelier'
-      for (const command of ['atelier:home', 'atelier:keep', 'atelier:versions'])
-        menu.addItem({ command })
+      for (const name of ['home', 'keep', 'job', 'schedule', 'versions'])
+        menu.addItem({ command: `atelier:${name}` })
       mainMenu.addMenu(menu, true, { rank: 2000 })
     },
   }

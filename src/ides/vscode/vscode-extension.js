@@ -40,7 +40,22 @@ exports.activate = ({ subscriptions, globalState }) => {
       env.openExternal(Uri.parse(`${location.origin}/`)),
     ),
     commands.registerCommand('atelier.keep', keep),
+    commands.registerCommand('atelier.job', () => openJobDialog(false)),
+    commands.registerCommand('atelier.schedule', () => openJobDialog(true)),
   )
+}
+
+async function openJobDialog(isSchedule) {
+  const file = window.activeNotebookEditor?.notebook ?? window.activeTextEditor?.document
+  if (file?.uri.scheme !== 'vscode-remote')
+    return window.showErrorMessage('Open the saved file that you want to run as a job.')
+  if (file.isDirty) {
+    const question = 'Save the file? A job runs what is saved.'
+    if (!(await window.showWarningMessage(question, { modal: true }, 'Save'))) return
+    if (!(await file.save())) return
+  }
+  // As a Uri, the address would lose the encoding of its query.
+  await commands.executeCommand('vscode.open', jobDialogAddress(file.uri.path, isSchedule))
 }
 
 /** The ends and stops about which the user was told. */

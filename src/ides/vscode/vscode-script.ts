@@ -14,7 +14,16 @@ const MANIFEST = {
     commands: [
       { command: 'atelier.home', title: 'My Sessions', category: 'Atelier' },
       { command: 'atelier.keep', title: 'Keep This Session for 8 Hours', category: 'Atelier' },
+      { command: 'atelier.job', title: 'Run as Job…', category: 'Atelier' },
+      { command: 'atelier.schedule', title: 'Schedule…', category: 'Atelier' },
     ],
+    menus: {
+      'editor/title': ['atelier.job', 'atelier.schedule'].map((command) => ({
+        command,
+        when: String.raw`resourceExtname =~ /^\.(r|py|sh|bash|sbatch|slurm|ipynb|qmd|rmd)$/i`,
+        group: 'atelier',
+      })),
+    },
   },
 }
 

@@ -119,7 +119,7 @@ def without_links_above(path: str) -> str:
 
 
 class Root(APIHandler):
-    """Gives page/versions.ts the path of Jupyter's top folder, because Atelier's API knows files by their whole paths."""
+    """Gives page/paths.ts the path of Jupyter's top folder."""
 
     _track_activity = False
 

@@ -36,7 +36,10 @@ type Notify = (
 
 export interface AppUtils {
   readonly Dialog: (new (options: DialogOptions) => Dialog) &
-    Record<'cancelButton' | 'warnButton', (options?: { readonly label: string }) => Button>
+    Record<
+      'cancelButton' | 'okButton' | 'warnButton',
+      (options?: { readonly label: string }) => Button
+    >
   readonly Notification: Record<'error' | 'info', Notify>
 }
 
@@ -46,16 +49,31 @@ interface Command {
   execute(): Promise<void>
 }
 
+interface DocumentContext {
+  readonly path: string
+  readonly model: { readonly dirty: boolean }
+  save(): Promise<void>
+}
+
+interface FileChange {
+  readonly type: 'new' | 'delete' | 'rename' | 'save'
+  readonly oldValue: { readonly path?: string } | null
+  readonly newValue: { readonly path?: string } | null
+}
+
 export interface App {
   readonly commands: {
     addCommand(id: string, command: Command): void
     execute(id: string, args: object): Promise<unknown>
   }
   readonly shell: {
-    readonly currentWidget: { readonly context?: { readonly path: string } } | null
+    readonly currentWidget: { readonly context?: DocumentContext } | null
     add(widget: Widget, area: 'top', options: { readonly rank: number }): void
   }
   readonly serviceManager: {
+    readonly contents: {
+      readonly fileChanged: { connect(slot: (sender: unknown, change: FileChange) => void): void }
+    }
     readonly serverSettings: { readonly baseUrl: string; readonly init: RequestInit }
   }
 }

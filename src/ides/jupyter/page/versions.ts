@@ -1,9 +1,12 @@
 // Shows the unsaved and earlier versions of the open file. The page Files gets the same list from Atelier's API.
 import type { FileVersion, FileVersions } from '../file-versions.ts'
 import type { App, AppUtils, Widgets } from './jupyterlab.ts'
+import type { findRoot } from './paths.ts'
 
 // From page-api.js.
 declare function ask<T>(method: 'GET' | 'POST', path: string, body?: object): Promise<T>
+// From paths.ts.
+declare const pathsScript: { readonly findRoot: typeof findRoot }
 
 const STYLE = `
   .atelier-versions .jp-Dialog-content { width: min(46rem, 96vw); max-width: 96vw; max-height: 90vh }
@@ -33,7 +36,8 @@ function reporter({ Notification }: AppUtils): (error: Error) => void {
 
 async function showVersions(app: App, deps: AppUtils & Widgets, path: string): Promise<void> {
   const { Dialog, Notification, Widget } = deps
-  const { root, absolute } = await locate(app, path)
+  const root = await pathsScript.findRoot(app)
+  const absolute = root + path
   const query = new URLSearchParams({ path: absolute }).toString()
   const { items, notes } = await ask<FileVersions>('GET', `/files/versions?${query}`)
   const body = new Widget()
@@ -58,15 +62,6 @@ async function showVersions(app: App, deps: AppUtils & Widgets, path: string): P
   Object.assign(link, { href: '/files/versions', target: 'atelier-home' })
   dialog.addClass('atelier-versions')
   await dialog.launch()
-}
-
-/** Returns the paths that Jupyter's top folder, with a slash at its end, and a file have on the server. */
-async function locate(app: App, path: string): Promise<{ root: string; absolute: string }> {
-  const { baseUrl, init } = app.serviceManager.serverSettings
-  const response = await fetch(`${baseUrl}api/atelier/root`, init)
-  if (!response.ok) throw new Error('This session keeps no versions of files.')
-  const root = ((await response.json()) as string).replace(/\/?$/, '/')
-  return { root, absolute: root + path }
 }
 
 function addVersion(list: HTMLElement, version: FileVersion, openCopy: () => void): void {
