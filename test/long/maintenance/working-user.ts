@@ -52,6 +52,12 @@ export async function workingUser(t: Test, site: Awaited<ReturnType<typeof reboo
   const rstudio = await RStudioPage.open(await browser.context.newPage(), ada, sessions.rstudio)
   const notebook = new NotebookPage(await browser.context.newPage())
   await notebook.open(ada, sessions.jupyter, 'study.ipynb')
+  // JupyterLab reports an autosave that falls into the reboot of the entrance.
+  await notebook.page.addLocatorHandler(
+    notebook.page.getByRole('dialog', { name: /^File Save Error.*Failed to fetch/ }),
+    (dialog) => dialog.getByRole('button').last().click(),
+    { noWaitAfter: true },
+  )
   const code = await browser.context.newPage()
   let loadedAt = 0
   code.on('load', () => (loadedAt = Date.now()))
