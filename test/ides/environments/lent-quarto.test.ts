@@ -20,8 +20,8 @@ async function makeHome(t: Test): Promise<string> {
     write(`ides/rstudio/env/bin/${name}`, '#!/bin/sh\necho of the build\n')
   write('job.sh', 'quarto check\n')
   write('report.Rmd', 'text\n')
-  // Runs the pandoc in the folder that render-report.R would get.
-  write('bin/Rscript', '#!/bin/sh\nexec "$3/pandoc"\n')
+  // Runs the pandoc that rmarkdown would find.
+  write('bin/Rscript', '#!/bin/sh\nexec "$RSTUDIO_PANDOC/pandoc"\n')
   return home
 }
 
