@@ -86,7 +86,9 @@ async function readFile(
   const { user, path, maxBytes, signal } = request
   if (signal.aborted) throw filesUnavailable()
   const { body } = await fileServers.open(user, { operation: 'read', ask: { path } })
-  signal.addEventListener('abort', () => body.destroy(filesUnavailable()))
+  const abort = () => body.destroy(filesUnavailable())
+  signal.addEventListener('abort', abort)
+  body.once('close', () => signal.removeEventListener('abort', abort))
   const chunks: Buffer[] = []
   let bytes = 0
   for await (const chunk of body as AsyncIterable<Buffer>) {

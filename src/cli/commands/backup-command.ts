@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs'
-import { Argument, Command, InvalidArgumentError } from 'commander'
+import { Argument, Command } from 'commander'
 import { errorMessage } from '../../errors.ts'
 import { PATHS } from '../../setup/paths.ts'
 import { formatCount } from '../../system/formats/format-count.ts'
@@ -13,6 +13,7 @@ import {
   type ConfigOptions,
 } from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'
+import { parseCount } from '../options/parse-count.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
 import { print } from '../print.ts'
@@ -54,11 +55,6 @@ export function backupCommand(context: CliContext): Command {
       ].join('\n')
       print(context, options, { text, json: { ...report, removed } })
     })
-}
-
-function parseCount(text: string): number {
-  if (/^[1-9]\d{0,5}$/.test(text)) return Number(text)
-  throw new InvalidArgumentError('It must be a whole number above 0.')
 }
 
 /** Returns what "atelier setup --restore" needs. The data is worth a backup even without it. */

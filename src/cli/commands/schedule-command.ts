@@ -16,6 +16,7 @@ import {
   type EditOptions,
 } from '../jobs/schedule-actions.ts'
 import { idOnlyOption, withJobOptions, withTarget } from '../options/job-options.ts'
+import { parseCount } from '../options/parse-count.ts'
 import { withResources } from '../options/resource-flags.ts'
 import type { UserOption } from '../options/user-option.ts'
 
@@ -138,7 +139,7 @@ function withChoices(command: Command): Command {
     .option(
       '--keep <count>',
       `keep the results of only this many runs of a notebook or report${unless('all')}`,
-      Number,
+      parseCount,
     )
     .addOption(
       new Option(

@@ -62,7 +62,7 @@ export function toJobBody(context: CliContext, wanted: JobArguments<NewJobOption
 /** Returns the fields of a request for those of the options that were given. */
 export function toJobFields(context: CliContext, options: Options & JobOptions) {
   const { kernel, python, r, workdir, webhook, webhookFormat, mail, sendTo, env, secret } = options
-  const { sendFile = sendTo === false ? false : undefined, results: folder, html, keep } = options
+  const { sendFile, results: folder, html, keep } = options
   const notify = withoutMissing({
     mail,
     webhookFormat,

@@ -198,7 +198,12 @@ export class Schedules {
       ...ofAnotherFile(wish),
       ...wish,
       environment,
-      notify: { ...schedule.request.notify, ...wish.notify },
+      notify: {
+        ...schedule.request.notify,
+        // The files go with the last reader.
+        ...(wish.notify?.documentTo?.length === 0 && { files: [] }),
+        ...wish.notify,
+      },
       results: { ...schedule.request.results, ...wish.results },
     })
     const { job } = await this.#deps.jobs.prepare(schedule.user, asked)

@@ -43,6 +43,7 @@ export ATELIER_RESULTS_FOLDER="$GIVEN_RESULTS_FOLDER" ATELIER_HTML="$GIVEN_HTML"
 if [ -n "$GIVEN_HAS_READERS" ]; then
   ATELIER_EARLY_MARK=$(reader_record).early
   export ATELIER_EARLY_MARK
+  remove_old_records
 fi
 find_quarto_project "$1"
 become "$python" -I -c 'import os; exec(os.environ.pop("ATELIER_RUN_NOTEBOOK"))' "$1" "$text" "$page_prefix"

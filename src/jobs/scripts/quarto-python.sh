@@ -27,6 +27,12 @@ explain_missing_packages() {
   modules="ipykernel nbclient yaml${1:+ papermill}"
   # shellcheck disable=SC2086 # Several words.
   missing=$(python3 -c 'import sys; del sys.path[0]; from importlib.util import find_spec; print(*(name for name in sys.argv[1:] if not find_spec(name)))' $modules 2>/dev/null) || return 0
-  [ -n "$missing" ] || return 0
-  say "Quarto needs packages that this Python lacks. Run this once in a terminal: $(print_add_command ipykernel nbclient pyyaml papermill)"
+  command=$(print_add_command ipykernel nbclient pyyaml papermill)
+  # A personal environment has ipykernel from its template, but not its kernel spec.
+  if [ "${environment%/*}" = "$home/.virtualenvs" ] && [ ! -d "$environment/share/jupyter/kernels/python3" ]; then
+    command="$command && $(quoted "$environment/bin/python3") -m ipykernel install --sys-prefix"
+  elif [ -z "$missing" ]; then
+    return 0
+  fi
+  say "Quarto needs packages that this Python lacks. Run this once in a terminal: $command"
 }

@@ -4,6 +4,8 @@
 
 reader_record() { printf %s "$HOME/.local/state/atelier/job-files/$GIVEN_JOB"; }
 
+remove_old_records() { find "$HOME/.local/state/atelier/job-files" -type f -mtime +60 -delete 2>/dev/null || :; }
+
 # Prints the time, size and path of each file that matches the patterns in the arguments. The target of a link may be private.
 print_matches() (
   IFS=

@@ -13,6 +13,6 @@
     rm -f -- "$record.$$"
     warn "The readers get no files, because the job cannot write to ${record%/*}."
   fi
-  find "${record%/*}" -type f -mtime +60 -delete 2>/dev/null
+  remove_old_records
 ) </dev/null
 exec "$@"

@@ -68,6 +68,26 @@ t.test('a schedule keeps its last reports', async (t) => {
   t.strictSame(project.list(), ['a.Rmd', 'out', 'out/a.job2.html'])
 })
 
+t.test(
+  'Quarto with Python works in a personal environment after the command that its job names',
+  async (t) => {
+    const project = twinProject(t, {
+      'a.qmd':
+        front('format: gfm') + pythonCell('import sys; print(".virtualenvs" in sys.prefix)  # pip'),
+    })
+    const failed = await project.asJob('a.qmd')
+    const [, command = 'false'] = /in a terminal: (.*)/.exec(failed.stderr) ?? []
+    const offline = { PIP_NO_INDEX: '1', PIP_FIND_LINKS: `${PYTHON}/wheels` }
+    t.match(
+      await project.byHand(['sh', '-c', command], '.', offline),
+      { exitCode: 0 },
+      failed.stderr,
+    )
+    t.match(await project.asJob('a.qmd'), { exitCode: 0 })
+    t.match(project.read('a.job1.md'), /^ +True$/m)
+  },
+)
+
 t.test('an R script finds pandoc without one in PATH', async (t) => {
   const project = twinProject(t, {
     'a.Rmd': front() + chunk('6 * 7'),
