@@ -321,12 +321,12 @@ export class LocalJob {
     await this.#deps.cleanUp().catch((error: unknown) => {
       this.#deps.log.warn({ err: error, job: this.#record.id }, 'Cannot clean up after a job')
     })
-    const { cpuSeconds, memoryKills } = this.#deps.confinement
+    const { cpuSeconds, isInterrupted } = this.#deps.confinement
     const statusMessage = this.#atLimit()
     this.#become({
       ...ending,
       ...(statusMessage !== undefined && { statusMessage }),
-      ...(memoryKills && { statusCode: INTERRUPTED_CODE }),
+      ...(isInterrupted && { statusCode: INTERRUPTED_CODE }),
       ...(cpuSeconds !== undefined && { cpuSeconds }),
       ...(peakMemoryBytes !== undefined && { peakMemoryBytes }),
     })

@@ -182,6 +182,11 @@ export class JobConfinement {
     return readMemoryKills(this.#allFolders)
   }
 
+  /** Whether the kernel has killed a process of a job with limits. Other jobs keep the result that their exit code gives. */
+  get isInterrupted(): boolean {
+    return readMemoryKills(this.#folders) !== undefined
+  }
+
   /** Returns a message if the kernel enforced a limit of the job or the server, which the exit code does not show. */
   atLimit({ resourceLimits }: Pick<JobRecord, 'resourceLimits'>): string | undefined {
     const { memoryBytes, processes } = readLimits(resourceLimits)
