@@ -16,6 +16,7 @@ umask 022
 # No teardown removes the temporary files of the fixtures.
 export TMPDIR="$own"
 # With cgroup v1, a plugin freezes a job while it kills it. If the run ends just then, the job could never die.
+# shellcheck disable=SC2329 # For the trap.
 end_processes() {
   kill -KILL -1 2>/dev/null || :
   sed -n 's/^[0-9]*:freezer:\(.*atelier-jobs-.*\)/\1/p' /proc/[0-9]*/cgroup 2>/dev/null | while read -r cgroup; do

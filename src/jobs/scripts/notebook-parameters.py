@@ -171,7 +171,10 @@ def main(path: str, *given: str) -> None:
         fail(f'The notebook needs one cell with the tag "parameters" for the defaults, but it has {len(cells)}.')
     defaults = (r_defaults if language == "r" else python_defaults)(cells[0])
     if not given:
-        print("atelier-parameters", json.dumps([{"name": name, "default": default.source} for name, default in defaults.items()]))
+        print(
+            "atelier-parameters",
+            json.dumps([{"name": name, "default": default.source} for name, default in defaults.items()]),
+        )
         return
     lines = ["# Parameters"]
     for name, text in dict(each.split("=", 1) for each in given).items():

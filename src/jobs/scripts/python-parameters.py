@@ -62,7 +62,7 @@ def defaults_in(document: str) -> dict[str, Default]:
 
 def params_in(header: str) -> dict[str, str]:
     """Returns the `params` of a text in YAML, with their defaults as texts."""
-    import yaml  # ty: ignore[unresolved-import]
+    import yaml
 
     def describe(default: object) -> str:
         if isinstance(default, dict) and "value" in default:
@@ -76,9 +76,15 @@ def params_in(header: str) -> dict[str, str]:
 def print_declared(path: Path, document: str) -> None:
     """Prints nothing for a Quarto document without parameters, because Quarto passes on any name."""
     is_quarto = path.suffix.lower() == ".qmd"
-    settings = [folder / name for folder in reversed(path.parents) for name in ("_quarto.yml", "_quarto.yaml", "_metadata.yml")]
+    settings = [
+        folder / name for folder in reversed(path.parents) for name in ("_quarto.yml", "_quarto.yaml", "_metadata.yml")
+    ]
     headers = [file.read_text("utf-8-sig") for file in settings if is_quarto and file.is_file()]
-    declared = {name: text for header in headers + FRONT_MATTER.findall(document)[:1] for name, text in params_in(header).items()}
+    declared = {
+        name: text
+        for header in headers + FRONT_MATTER.findall(document)[:1]
+        for name, text in params_in(header).items()
+    }
     if is_quarto:
         declared.update({name: default.source for name, default in defaults_in(document).items()})
     if declared or not is_quarto:
