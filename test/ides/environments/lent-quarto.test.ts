@@ -5,6 +5,7 @@ import t, { type Test } from 'tap'
 import { Ides } from '../../../src/ides/ides.ts'
 import { CommandResolver } from '../../../src/jobs/command/command-resolver.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
+import { programsWithout } from '../../fixtures/jobs/system-programs.ts'
 import { needs } from '../../fixtures/needs.ts'
 import { placeRServer } from '../../fixtures/sessions/rserver.ts'
 import { silent } from '../../fixtures/silent-log.ts'
@@ -58,7 +59,7 @@ async function run(
   })
   const directory = join(home, 'private')
   mkdirSync(directory)
-  const PATH = `${home}/bin:/usr/bin:/bin`
+  const PATH = `${home}/bin:${programsWithout('pandoc', join(home, 'programs'))}`
   const env = { ...environment, PATH, HOME: home, ATELIER_DIRECTORY: directory }
   const options = { cwd: home, env, encoding: 'utf8' } as const
   if (systemServer === undefined) return execFileSync(exe, args, options)

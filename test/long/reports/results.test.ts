@@ -4,6 +4,7 @@ import t from 'tap'
 import { warningsIn } from '../../../src/jobs/output/job-warnings.ts'
 import { TEST_CACHE } from '../../fixtures/cache.ts'
 import { parameterNotebook } from '../../fixtures/jobs/parameter-notebook.ts'
+import { programsWithout } from '../../fixtures/jobs/system-programs.ts'
 import { twinProject } from '../../fixtures/jobs/twin-project.ts'
 import { chunk, front, projectWith } from './report-project.ts'
 
@@ -93,10 +94,12 @@ t.test('an R script finds pandoc without one in PATH', async (t) => {
     'a.Rmd': front() + chunk('6 * 7'),
     'render.R': 'rmarkdown::render("a.Rmd", quiet = TRUE)\ncat(Sys.which("pandoc"))\n',
   })
-  const { exitCode, stdout, stderr } = await project.asJob('render.R')
+  const { exitCode, stdout, stderr } = await project.asJob('render.R', {
+    environment: { PATH: programsWithout('pandoc', project.path('programs')) },
+  })
   t.equal(exitCode, 0, stderr)
   t.match(project.read('a.html'), '42')
-  t.equal(stdout, (await project.byHand(['sh', '-c', 'command -v pandoc'])).stdout)
+  t.equal(stdout, '', 'PATH has none')
 })
 
 t.test(
