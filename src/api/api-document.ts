@@ -12,7 +12,11 @@ const TAGS = [
     'IDE sessions.',
     'sessions session-choices ssh-hosts ides apps versions profiles limits gpus projects shared-apps',
   ],
-  ['Jobs', 'Jobs, schedules, webhooks and mail.', 'jobs job-choices schedules webhook-secret mail'],
+  [
+    'Jobs',
+    'Jobs, schedules, webhooks and mail.',
+    'jobs job-choices schedules schedule-paths webhook-secret mail',
+  ],
   ['Files', 'The files of your account, and team folders.', 'files teams'],
   [
     'Account',

@@ -1,3 +1,4 @@
+import { PassThrough } from 'node:stream'
 import t from 'tap'
 import { configSchema } from '../../src/config/schema.ts'
 import { chatMessage } from '../../src/deliveries/webhooks/chat-message.ts'
@@ -95,7 +96,12 @@ t.test('no document goes to a removed reader, or after an edit', async (t) => {
   const read = documentReader({
     jobs: { get: async () => job },
     schedules: { get: async () => ({ request: { notify } }) },
-    fileServers: { request: async () => ({ entries }) },
+    fileServers: {
+      request: async () => ({ entries }),
+      // What print-reader-files.sh prints for a job without files.
+      open: async () => ({ body: new PassThrough().end('end\n') }),
+    },
+    homeOf: async () => '/home/ann',
   } as unknown as Parameters<typeof documentReader>[0])
   t.equal(await read({ user: 'ann', job: 'j', reader: 'left@example.org' }, 1), 'removed reader')
   t.equal(await read({ user: 'ann', job: 'j', reader: 'stays@example.org' }, 1), 'changed')
