@@ -33,7 +33,8 @@ render_quarto() {
   : >"$scratch/began"
   run quarto render "$document" --no-cache --log "$scratch/log" "$@" 8<&- || {
     status=$?
-    if [ "$engine" = jupyter ] && has_python_cells; then explain_missing_packages "${parameter_count#0}"; fi
+    # Without any kernel for Python, Quarto names no engine either.
+    if [ "$engine" != knitr ] && has_python_cells; then explain_missing_packages "${parameter_count#0}"; fi
     exit "$status"
   }
   keep_reports

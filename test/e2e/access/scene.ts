@@ -369,7 +369,6 @@ async function workValues(folder: string, owner: Person, admin: Person): Promise
     task: '1',
     launcherJob: await launcherJobOf(job, 'Finished'),
     schedule: await newSchedule(),
-    script: request.script,
     publicScript: script('public.sh', 'true'),
     newJob,
     newLauncherJob: async () => launcherJobOf(await newJob(), 'Running'),
