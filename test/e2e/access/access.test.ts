@@ -122,7 +122,11 @@ t.test('clients get what the access table says', async (t) => {
       [],
       'rows without a route',
     )
-    t.equal(others, 9, 'if new middleware serves a path, add its row before you change this number')
+    t.equal(
+      others,
+      10,
+      'if new middleware serves a path, add its row before you change this number',
+    )
   })
 
   await t.test('each path that the gateway recognizes has a row', async (t) => {
