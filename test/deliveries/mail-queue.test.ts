@@ -163,7 +163,7 @@ t.test('without mail.host, a node makes no attempt', async (t) => {
 t.test('reader and owner hear of a document that the server finds too large', async (t) => {
   const { send, mails, arrived } = await site(t, {}, { size: 50_000 })
   await send(to('bob@example.org'))
-  t.strictSame(arrived(), ['bob@example.org Hello', 'ann@example.com Not sent: Hello'])
+  t.strictSame(arrived(), ['bob@example.org Hello', 'ann@example.com Not sent in full: Hello'])
   for (const { text } of mails) t.match(text, 'larger than the mail server allows')
 })
 

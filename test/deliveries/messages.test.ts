@@ -107,3 +107,25 @@ t.test('no document goes to a removed reader, or after an edit', async (t) => {
   t.equal(await read({ user: 'ann', job: 'j', reader: 'stays@example.org' }, 1), 'changed')
   t.equal(repeatedRequest(job).notify, undefined)
 })
+
+t.test('a reader gets no file that a simultaneous job names for other readers', async (t) => {
+  const jobFor = (reader: string, startedAt: number, endedAt: number) =>
+    workbenchJob({
+      id: reader,
+      kind: 'python',
+      notify: { documentTo: [reader], files: ['*.csv'] },
+      startedAt: new Date(startedAt),
+      endedAt: new Date(endedAt),
+    })
+  const north = jobFor('north', 2000, 4000)
+  const readBeside = (south: typeof north) =>
+    documentReader({
+      jobs: { get: async () => north, list: async () => [south, north] },
+      fileServers: {
+        open: async () => ({ body: new PassThrough().end('pattern\n3 9 south.csv\nend\n') }),
+      },
+      homeOf: async () => '/home/ann',
+    } as never)({ user: north.user, job: 'north', reader: 'north' }, 1)
+  t.equal(await readBeside(jobFor('south', 1000, 3000)), 'shared')
+  t.equal(await readBeside(jobFor('south', 0, 1000)), 'too large', 'an earlier job does not matter')
+})

@@ -107,3 +107,18 @@ t.test('the dialog refuses a parameter that the document lacks', async (t) => {
   t.match(parameterProblem(['yaer=1'], declared), 'no parameter “yaer”. It has: year.')
   t.equal(parameterProblem(['yaer=1'], undefined), undefined)
 })
+
+t.test('a page warns of figures that it does not contain', async (t) => {
+  const pages = {
+    'altair.html': '  "vega": "https://cdn.jsdelivr.net/npm/vega@6?noext",',
+    'bokeh.html': '  const js_urls = ["https://cdn.bokeh.org/bokeh/release/bokeh-3.9.2.min.js"];',
+    'itables.html':
+      "  import { ITable, jQuery as $ } from 'https://www.unpkg.com/dt/dt_bundle.js';",
+    'frame.html': '<iframe height="300" src="map.html"></iframe>',
+  }
+  const whole = '<img src="data:image/png;base64,AA=="><a href="https://example.org/a.js">a</a>'
+  const { after } = scheduleIn(t, { ...pages, 'whole.html': whole })
+  for (const name of Object.keys(pages))
+    t.match((await after('complete', name)).stderr, `Warning: ${name} does not contain`)
+  t.notMatch((await after('complete', 'whole.html')).stderr, 'Warning')
+})

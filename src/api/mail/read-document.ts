@@ -2,6 +2,7 @@ import { basename } from 'node:path'
 import type { Audit } from '../../audit/audit-event.ts'
 import type { ReadDocument } from '../../deliveries/mail/deliver-mail.ts'
 import type { Attachment } from '../../deliveries/mail/smtp.ts'
+import type { RunAs } from '../../ides/environments/versions.ts'
 import {
   findReaderFiles,
   MAX_READER_FILES,
@@ -20,9 +21,11 @@ const FIRST_PAGE = { offset: 0, limit: 20, sort: 'name', descending: false, hidd
 const READ_MS = 30_000
 /** By how much the clock of a file server may be ahead. */
 const CLOCKS_MS = 10_000
+/** How many of the user's last jobs are checked for the same files. */
+const MAX_OTHER_JOBS = 200
 
 interface DocumentDeps {
-  readonly jobs: Pick<JobStore, 'get'>
+  readonly jobs: Pick<JobStore, 'get' | 'list'>
   readonly schedules: Pick<ScheduleStore, 'get'>
   readonly fileServers: Pick<FileServers, 'request' | 'open'>
   readonly homeOf: (user: string) => Promise<string>
@@ -47,6 +50,8 @@ export function documentReader(deps: DocumentDeps): ReadDocument {
     if (named.written.length > MAX_READER_FILES) return 'too many'
     if (files.some(({ modifiedAt }) => modifiedAt > Number(job.endedAt) + CLOCKS_MS))
       return 'changed'
+    if (await isWrittenForOthers(deps, runAs, { job, reader, written: named.written }))
+      return 'shared'
     if (files.reduce((sum, { size }) => sum + size, 0) > maxBytes) return 'too large'
     const signal = AbortSignal.timeout(READ_MS)
     const attachments: Attachment[] = []
@@ -61,6 +66,25 @@ export function documentReader(deps: DocumentDeps): ReadDocument {
     }
     return { attachments, unwritten: named.unwritten }
   }
+}
+
+/** Returns whether a job for other readers, which has run since this one started, may have written one of these files. */
+async function isWrittenForOthers(
+  { jobs, homeOf }: DocumentDeps,
+  runAs: RunAs,
+  { job, reader, written }: { job: WorkbenchJob; reader: string; written: readonly WrittenFile[] },
+): Promise<boolean> {
+  if (written.length === 0) return false
+  const createdBefore = new Date(Number(job.endedAt) + CLOCKS_MS)
+  for (const other of await jobs.list({ user: job.user, createdBefore, limit: MAX_OTHER_JOBS })) {
+    const { files = [], documentTo = [] } = other.notify ?? {}
+    const overlaps =
+      other.startedAt !== null && Number(other.endedAt ?? Infinity) > Number(job.startedAt)
+    if (!overlaps || files.length === 0 || documentTo.includes(reader)) continue
+    const theirs = await findReaderFiles(runAs, other, await homeOf(job.user))
+    if (theirs.written.some((file) => written.some(({ path }) => path === file.path))) return true
+  }
+  return false
 }
 
 async function documentOf(

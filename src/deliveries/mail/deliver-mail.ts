@@ -4,7 +4,7 @@ import type { Log } from '../../log.ts'
 import { DeliveryQueue } from '../delivery-queue.ts'
 import { type Attempt, OF_LOCKED_USER, type QueueStore } from '../delivery.ts'
 import { NO_ADDRESS, readerProblem } from './addresses.ts'
-import type { MailDelivery } from './mail.ts'
+import { type MailDelivery, SENT_IN_PART } from './mail.ts'
 import type { Outbox } from './outbox.ts'
 import { type Attachment, type Message, sendMail } from './smtp.ts'
 
@@ -27,10 +27,13 @@ const WAITS = [
 ]
 
 const WITHHELD = {
-  missing: 'The job has left no document, or it was moved or deleted.',
+  missing:
+    'The job has left no document, or it was moved or deleted. A schedule that keeps only its last results deletes the earlier ones.',
   unwritten: 'The job has written none of the files for its readers.',
   'too many': 'The job has written more files for its readers than one mail may have.',
   changed: 'A file was changed after the end of the job.',
+  shared:
+    'Another job ran at the same time, and names the same files for other readers. Give each job its own names.',
   'ended early': 'The notebook ended early, so it has nothing to send.',
   'removed reader': 'The reader was removed from the schedule.',
 } as const
@@ -74,7 +77,7 @@ export function mailQueue(deps: MailDeps): DeliveryQueue<MailDelivery> {
         occasion: id,
         user,
         kind: 'unsent',
-        subject: `Not sent: ${subject}`,
+        subject: `Not sent${problem?.startsWith(SENT_IN_PART) ? ' in full' : ''}: ${subject}`,
         lines,
         page: `/jobs/${job}`,
       })
@@ -113,14 +116,15 @@ async function sendDocument(
     const lack = unwritten.length > 0 && `The job did not write ${unwritten.join(', ')}.`
     const text = lack ? `${message.text}\n\n${lack}` : message.text
     const { isTooLarge, ...sent } = await sendMail(config, { ...message, text, attachments })
-    if (!isTooLarge) return lack && sent.problem === null ? refusal(lack) : sent
+    if (!isTooLarge)
+      return lack && sent.problem === null ? refusal(`${SENT_IN_PART} ${lack}`) : sent
   }
   const why = `The results are larger than ${documents === 'too large' ? `${limit} MiB` : 'the mail server allows'}, so they are not attached.`
   const sent = await send(config, {
     ...message,
     text: `${message.text}\n\n${why} Ask ${source.user} for them.`,
   })
-  return sent.problem === null ? refusal(why) : sent
+  return sent.problem === null ? refusal(`${SENT_IN_PART} ${why}`) : sent
 }
 
 async function send(...args: Parameters<typeof sendMail>): Promise<Attempt> {

@@ -6,6 +6,9 @@ export const WARNING_KINDS = ['schedules', 'deadlines', 'servers', 'connections'
 
 export type WarningKind = (typeof WARNING_KINDS)[number]
 
+/** The beginning of the problem of a mail that has gone out. */
+export const SENT_IN_PART = 'Sent, but not in full.'
+
 /** A mail before it enters the queue. */
 export interface NewMail {
   /** What has happened. A user gets one mail of a kind for each occasion, however often nodes queue it. */

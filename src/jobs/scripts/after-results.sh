@@ -4,18 +4,24 @@
 . ./messages.sh
 
 # Prints the hosts from which the page $1 loads scripts. Those for formulas draw no figure, and neither do jQuery and an
-# unused require.js, which many pages name.
+# unused require.js, which many pages name. Altair and Bokeh list their addresses in scripts of their own.
 print_script_hosts() {
   harmless='mathjax|katex|polyfill|jquery'
   grep -aq '^[[:space:]]*require(\[' -- "$1" || harmless="$harmless|require"
-  grep -aoE "(<script [^>]*src=|^[[:space:]]*import |^[[:space:]]*'plotly': \[)[\"'](https?:)?//[^\"']+" -- "$1" |
-    grep -viE "$harmless" | sed 's#^.*["'\'']\(https*:\)*//##; s#/.*##' | sort -u | paste -sd ' ' -
+  before="<script [^>]*src=|^[[:space:]]*import (\{[^}]*\} from )?|^[[:space:]]*('plotly': \[|\"vega\": )|js_urls = \["
+  grep -aoE "($before)[\"'](https?:)?//[^\"']+" -- "$1" |
+    sed 's#^.*["'\'']\(https*:\)*//##' | grep -viE "$harmless" | sed 's#/.*##' | sort -u | paste -sd ' ' -
 }
 
 warn_of_scripts() {
   hosts=$(print_script_hosts "$1")
   [ -z "$hosts" ] ||
     warn "${1##*/} does not contain the scripts from $hosts. Figures that need them are blank on the page Files, and for readers without internet."
+}
+
+warn_of_linked_files() {
+  files=$(grep -aoE '<(img|iframe) [^<>]*src="[[:alnum:]_./-]+\.[[:alnum:]]+"' -- "$1" | sed 's/.*src="//; s/"$//' | sort -u | head -n 5 | paste -sd ' ' -)
+  [ -z "$files" ] || warn "${1##*/} does not contain $files. They are blank on the page Files, and for readers."
 }
 
 print_digest() { { sha256sum <"$1"; } 2>/dev/null | cut -c-64; }
@@ -49,6 +55,6 @@ keep_last_runs() {
 outcome=$1
 shift
 for file; do
-  case "$file" in *.html) warn_of_scripts "$file" ;; esac
+  case "$file" in *.html) warn_of_scripts "$file" && warn_of_linked_files "$file" ;; esac
 done
 if [ -n "$GIVEN_KEEP" ]; then keep_last_runs "$@"; fi

@@ -10,6 +10,7 @@ remove_old_records() { find "$HOME/.local/state/atelier/job-files" -type f -mtim
 print_matches() (
   IFS=
   for pattern; do
+    case "$pattern" in \~/*) pattern=$HOME/${pattern#??} ;; esac
     for file in $pattern; do
       case "$file" in *'
 '*) continue ;; esac

@@ -116,7 +116,7 @@ await t.test('a schedule sends its notebook, and tells its owner when it fails',
 
   await run('print(("x" * 999 + "\\n") * 1100)')
   await untilMail(/works again/)
-  t.match((await untilMail(/^Not sent: Sales/)).text, 'larger than 1 MiB')
+  t.match((await untilMail(/^Not sent in full: Sales/)).text, 'larger than 1 MiB')
   const toReader = mails.filter(({ recipients }) => recipients === 'bob@example.org')
   t.strictSame(
     toReader.map(({ attachments }) => attachments.length),
@@ -153,9 +153,18 @@ await t.test(
     await atelier('schedule', 'create', script, '--cron', '0 0 29 2 *', ...words.split(' '))
     await run('open("monday.csv", "w").write("1")')
     t.match(await run('import sys; sys.exit(0)'), { state: 'failed' })
+    const [, complete] = (
+      JSON.parse(await atelier('job', 'list', '--json')) as {
+        items: { id: string; schedule: string }[]
+      }
+    ).items
+    const { page, signIn } = await openBrowser(t)
+    await signIn(user)
+    await page.goto(`${one.address}/schedules/${complete?.schedule}/result`)
+    await page.waitForURL(`**/jobs/${complete?.id}`)
     await run('open("tuesday.csv", "w").write("2")')
     await run('pass')
-    t.match((await untilMail(/^Not sent: Stock/)).text, 'did not write *.csv')
+    t.match((await untilMail(/^Not sent in full: Stock/)).text, 'did not write *.csv')
     t.strictSame(
       toReader().map(({ attachments }) => attachments.map(({ filename }) => filename)),
       [['stock.html', 'monday.csv'], ['stock.html', 'tuesday.csv'], ['stock.html']],

@@ -26,7 +26,7 @@ export function ArgumentsField({
   declared: readonly DeclaredParameter[] | undefined
   error: string | undefined
 }): ReactNode {
-  const { args, problem } = parseArguments(value)
+  const { args, problem } = parseArguments(value, takesParameters)
   // The name that the user is typing has no = yet.
   const mistyped = parameterProblem(
     args.filter((argument) => argument.includes('=')),
@@ -40,7 +40,7 @@ export function ArgumentsField({
         description={
           disabled ??
           (takesParameters
-            ? 'Write each one as name=value. Quote values that contain spaces.'
+            ? 'Write each one as name=value. Quote texts that contain spaces, and write lists as ["A", "B"].'
             : 'Separate arguments by spaces or line breaks. Quote arguments that contain spaces.')
         }
         disabled={disabled !== null}

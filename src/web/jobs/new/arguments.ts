@@ -6,9 +6,10 @@ interface Arguments {
 
 /**
  * Splits a text into arguments as a shell does: at spaces and line breaks outside quotes. A backslash escapes the next
- * character, except in single quotes. Variables and patterns are not expanded.
+ * character, except in single quotes. Variables and patterns are not expanded. With `areParameters`, a list or dictionary
+ * after `name=` keeps its quotes and spaces.
  */
-export function parseArguments(text: string): Arguments {
+export function parseArguments(text: string, areParameters = false): Arguments {
   const args: string[] = []
   let word: string | null = null
   let quote: '"' | "'" | null = null
@@ -21,6 +22,11 @@ export function parseArguments(text: string): Arguments {
         word = `${word ?? ''}${next}`
         at += 1
       } else word = `${word ?? ''}${each}`
+    } else if (areParameters && '[{'.includes(each) && /^[^=]+=$/.test(word ?? '')) {
+      const end = findClosingBracket(text, at)
+      if (end === undefined) return { args, problem: 'A bracket is not closed.' }
+      word = `${word ?? ''}${text.slice(at, end + 1)}`
+      at = end
     } else if (each === '"' || each === "'") {
       quote = each
       word ??= ''
@@ -38,12 +44,21 @@ export function parseArguments(text: string): Arguments {
   return { args, problem }
 }
 
+function findClosingBracket(text: string, start: number): number | undefined {
+  let depth = 0
+  for (const { 0: token, index } of text.slice(start).matchAll(/"(?:\\.|[^"\\])*"|[[\]{}]/g)) {
+    if ('[{'.includes(token)) depth += 1
+    else if (']}'.includes(token) && --depth === 0) return start + index
+  }
+  return undefined
+}
+
 /** Writes arguments as a text that `parseArguments` reads back. */
 export function argumentsText(args: readonly string[]): string {
   return args.map(quoted).join(' ')
 }
 
 function quoted(argument: string): string {
-  if (argument !== '' && !/[\s"'\\]/.test(argument)) return argument
+  if (argument !== '' && !/[\s"'\\]|=[[{]/.test(argument)) return argument
   return `"${argument.replaceAll(/["\\]/g, '\\$&')}"`
 }

@@ -154,7 +154,7 @@ export function findProblems(draft: JobDraft): Partial<Record<JobField, string>>
     else if (script.trim().endsWith('/')) problems.script = 'This is a folder. Choose a file.'
     else if (kindOf(draft) === null) problems.kind = 'Choose the file type.'
   } else if (command === '') problems.command = 'Choose a command.'
-  const { problem } = parseArguments(args)
+  const { problem } = parseArguments(args, hasDocument(kindOf(draft)))
   if (problem !== null) problems.args = problem
   const names = environment.map(({ name }) => name.trim())
   const wrong = environment.find(({ name, value }) => !isName(name.trim()) && name + value !== '')
@@ -184,7 +184,7 @@ export function toBody(
   const isFile = what === 'file'
   return {
     ...(isFile ? { script: script.trim(), ...(kind !== null && { kind }) } : { command }),
-    args: parseArguments(args).args,
+    args: parseArguments(args, hasDocument(kindOf(draft))).args,
     environment: Object.fromEntries(
       environment
         .filter(({ name }) => name.trim() !== '')

@@ -86,7 +86,8 @@ export function useJobForm(
   // A batch script can say itself how many processors it needs.
   const leavesCpus = directives?.total != null && chosen.resources.options?.cpus == null
   const mistyped =
-    hasDocument(kind) && parameterProblem(parseArguments(draft.args).args, programs.parameters)
+    hasDocument(kind) &&
+    parameterProblem(parseArguments(draft.args, true).args, programs.parameters)
   const found = {
     ...(mistyped && { args: mistyped }),
     ...(leavesCpus ? others : resources.problems),

@@ -34,3 +34,10 @@ t.test('parses any arguments back from their text', async (t) => {
     'quotes only where needed',
   )
 })
+
+t.test('a list or dictionary of a parameter keeps its quotes', async (t) => {
+  const args = ['genes=["1001", "a]\\""]', 'by={"a": [1]}', 'n=1']
+  t.strictSame(parseArguments(args.join(' '), true), { args, problem: null })
+  t.strictSame(parseArguments(argumentsText([...args, 'x=[']), true).args, [...args, 'x=['])
+  t.equal(parseArguments('genes=["A"', true).problem, 'A bracket is not closed.')
+})
