@@ -45,6 +45,15 @@ export function createLog(
         remove: true,
       },
     },
-    pino.destination({ dest: 2, sync: true }),
+    standardError(),
   )
+}
+
+/** Returns standard error as a stream that drops the lines which it cannot write, so that a full disk ends no process. */
+function standardError(): pino.DestinationStream {
+  // After an error, a destination would keep all later lines in memory.
+  const open = (): pino.DestinationStream =>
+    pino.destination({ dest: 2, sync: true }).once('error', () => (destination = open()))
+  let destination = open()
+  return { write: (line) => destination.write(line) }
 }
