@@ -26,6 +26,9 @@ const VersionsPage = pageLater(
 const GitLinkPage = pageLater(
   async () => (await import('./git-link/git-link-page.tsx')).GitLinkPage,
 )
+const RStudioLinkPage = pageLater(
+  async () => (await import('./git-link/rstudio-link-page.tsx')).RStudioLinkPage,
+)
 
 const SshPage = pageLater(async () => (await import('./ssh/ssh-page.tsx')).SshPage)
 const ClientPage = pageLater(async () => (await import('./ssh/client-page.tsx')).ClientPage)
@@ -76,8 +79,11 @@ export function App(): ReactNode {
               <Route path="/cluster" component={ClusterPage} />
               <Route path="/terms" component={TermsPage} />
               <Route path="/settings" component={SettingsPage} />
-              {/* JupyterHub's address, which the generators of such links write. */}
+              {/* JupyterHub's addresses, which the generators of such links write. */}
               <Route path="/hub/user-redirect/git-pull" component={GitLinkPage} />
+              <Route path="/user-redirect/git-pull" component={GitLinkPage} />
+              <Route path="/hub/user-redirect/rstudio" component={RStudioLinkPage} />
+              <Route path="/user-redirect/rstudio" component={RStudioLinkPage} />
               <Route path="/client" component={ClientPage} />
               <Route path="/sessions/:id/ssh">{({ id }) => <SshPage id={id} />}</Route>
               <Route path="/sessions/:id">{({ id }) => <StartPage key={id} id={id} />}</Route>

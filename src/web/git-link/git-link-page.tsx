@@ -31,7 +31,7 @@ function Question({ link }: { link: GitLink }): ReactNode {
   const sessions = useSessions()
   const server = useRead<{ linkProblem?: string | null }>(['link-problem'], '/ides')
   const missing = server.data?.linkProblem ?? null
-  const create = useCreateSession(undefined, (id) => pullPath(link, id))
+  const create = useCreateSession(undefined, (id) => pullPath(link, id, true))
   // nbgitpuller clones below the root of a session, which is the home directory only without a chosen folder.
   const running = sessions.data?.find(
     ({ ide, folder, state }) =>
@@ -45,8 +45,9 @@ function Question({ link }: { link: GitLink }): ReactNode {
     Repository: link.shownRepository,
     Branch: link.branch ?? 'its default branch',
     Folder: `~/${link.folder}`,
-    Opens: `~/${link.opens}`,
-    Session: running === undefined ? 'a new JupyterLab' : 'your running JupyterLab',
+    Opens: link.isForRStudio ? 'RStudio' : `~/${link.opens}`,
+    [link.isForRStudio ? 'Cloned by' : 'Session']:
+      running === undefined ? 'a new JupyterLab' : 'your running JupyterLab',
   }
   return (
     <>

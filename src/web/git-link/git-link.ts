@@ -12,6 +12,7 @@ export interface GitLink {
   readonly folder: string
   /** The file or folder to open, below the home directory. */
   readonly opens: string
+  readonly isForRStudio: boolean
 }
 
 /** The beginning of the addresses at which JupyterLab and Jupyter Notebook show files. */
@@ -50,17 +51,25 @@ export function readGitLink(search: string): GitLink | { readonly problem: strin
     depth: get('depth'),
     folder,
     opens: file.split('/').includes('..') ? folder : file,
+    isForRStudio: /^\/?rstudio(?:[/?]|$)/.test(page),
   }
 }
 
-/** Returns the address below a session of JupyterLab at which nbgitpuller follows the link. */
-export function pullPath(link: GitLink, sessionId: string): string {
+/**
+ * Returns the address below a session of JupyterLab at which nbgitpuller follows the link. `isNew` says that the session was
+ * started for this link.
+ */
+export function pullPath(link: GitLink, sessionId: string, isNew = false): string {
   const { repository, branch, depth, folder, opens } = link
   const file = opens.split('/').map(encodeURIComponent).join('/')
+  const next = new URLSearchParams({ folder, ...(isNew && { stop: sessionId }) })
   const query = new URLSearchParams({
     repo: repository,
     targetpath: folder,
-    urlpath: `lab/workspaces/${sessionId}/tree/${file}`,
+    // nbgitpuller appends this to /s/<id>/.
+    urlpath: link.isForRStudio
+      ? `../../user-redirect/rstudio?${next}`
+      : `lab/workspaces/${sessionId}/tree/${file}`,
     ...(branch !== null && { branch }),
     ...(depth !== null && { depth }),
   })

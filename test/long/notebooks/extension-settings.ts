@@ -6,6 +6,7 @@ const PACKAGES = [
   'jupyterlab-lsp==5.3.0',
   'python-lsp-server[pyflakes]',
   'nbgitpuller==1.3.0',
+  'nbgrader==0.9.6',
 ]
 
 /** The settings of an Atelier whose Jupyter has the extensions that the manual names. */

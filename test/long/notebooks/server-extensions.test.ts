@@ -79,6 +79,29 @@ await t.test('a link clones and opens a repository after sign-in and consent', a
 })
 
 await t.test(
+  "a link of JupyterHub's RStudio courses clones, and opens RStudio there",
+  async (t) => {
+    const other = new URLSearchParams({ repo, urlpath: 'rstudio/', targetpath: 'in-r' })
+    await page.goto(`${user.address}/user-redirect/git-pull?${other.toString()}`)
+    await confirm.click()
+    await page.getByText('This starts RStudio in ~/in-r.').waitFor()
+    await screenshot(page, 'git-link-rstudio')
+    await page.getByRole('button', { name: 'Open RStudio' }).click()
+    await page.getByText('week 1.ipynb').waitFor()
+    await page.goto('about:blank')
+    const { id } = (await sessions()).find(({ ide }) => ide === 'rstudio') ?? {}
+    t.equal(
+      (await sessions()).filter(({ state }) => state === 'Active').length,
+      2,
+      'JupyterLab stays',
+    )
+    await user.request('DELETE', `/api/v1/sessions/${id}?force=true`)
+    await user.untilState(`${id}`, 'Stopped')
+    await user.request('DELETE', `/api/v1/sessions/${id}`)
+  },
+)
+
+await t.test(
   "the link brings updates to a running session, and keeps the student's work",
   async (t) => {
     await write('teacher/data.csv', '1\n')

@@ -53,3 +53,17 @@ t.test('the page shows the real host, and nbgitpuller gets only what the page sh
     branch: 'main',
   })
 })
+
+t.test(
+  'a link to RStudio leads there after the clone, and names only a new JupyterLab to stop',
+  async (t) => {
+    const link = read({ urlpath: 'rstudio/' })
+    if ('problem' in link) throw new Error(link.problem)
+    const next = (isNew: boolean) => {
+      const urlpath = new URLSearchParams(pullPath(link, 'abc', isNew).split('?')[1]).get('urlpath')
+      return new URL(`https://site/s/abc/${urlpath}`).href
+    }
+    t.equal(next(true), 'https://site/user-redirect/rstudio?folder=course&stop=abc')
+    t.equal(next(false), 'https://site/user-redirect/rstudio?folder=course')
+  },
+)

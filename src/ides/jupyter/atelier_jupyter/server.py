@@ -27,6 +27,7 @@ IN_EXTENSION = [
     "shortcuts.connect_sooner",  # 60 ms of waiting, on average
     "export_formats.serve_stored_formats",  # 450 ms
     "kernel_list.refresh_kernels",
+    "kernel_sockets.use_absolute_paths",
     "language_server.use_session_environment",
     "static_files.add_lasting_addresses",
     "pages.add_user_extensions",
