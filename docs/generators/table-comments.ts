@@ -36,6 +36,8 @@ export const TABLE_COMMENTS: Readonly<Record<string, Readonly<Record<string, str
       'A row is one run of a session that has ended or was lost. Triggers on sessions write it.',
     removed_sessions:
       'A row records that an ended session was removed. A missing session alone proves nothing, because a failover can lose rows.',
+    role_work:
+      'A session or job that has not ended, and a group of a role that its owner was in meanwhile.',
     runtimes:
       'A row is an archive of the programs with which the sessions of one build start. Nodes send it to hosts that lack these programs.',
   },

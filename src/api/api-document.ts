@@ -27,7 +27,7 @@ const TAGS = [
   [
     'Administration',
     'Users, nodes, Launcher, images, dashboard and usage.',
-    'users nodes launcher images dashboard usage',
+    'users real-names nodes launcher images dashboard usage',
   ],
   ['Document', 'This document.', 'openapi.json'],
 ] as const

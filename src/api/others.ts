@@ -18,7 +18,11 @@ export interface RoleDeps {
   readonly roles: Pick<Roles, 'heldBy'>
 }
 
-const EVERYBODY: Reach = { has: async () => true, names: async () => undefined }
+const EVERYBODY: Reach = {
+  has: async () => true,
+  names: async () => undefined,
+  keptWork: async () => [],
+}
 
 /** Wraps the middleware that authenticates, and adds the caller's roles. A session and its pages have none. */
 export function withRoles(deps: RoleDeps, signedIn: Middleware<SignedIn>): Middleware<SignedIn> {
@@ -82,6 +86,11 @@ export async function requestedUsers(caller: Caller, whose: string = caller.user
   return { users: names && [caller.user, ...names] }
 }
 
+/** Returns the ids of the sessions and jobs that the caller reaches even if their owners have left a group. */
+export async function keptWork(caller: Caller): Promise<readonly string[]> {
+  return (await reachOf(caller)?.keptWork()) ?? []
+}
+
 /** Returns the items of these users; all items if `users` is undefined. */
 export function ofUsers<T extends { readonly user: string }>(
   items: readonly T[],
@@ -95,14 +104,15 @@ export function ofUsers<T extends { readonly user: string }>(
  * Returns what `find` finds among the work of all users, if the caller reaches its owner. Otherwise returns undefined,
  * and the route must look among the caller's own.
  */
-export async function amongAll<T extends { readonly user: string }>(
+export async function amongAll<T extends { readonly id: string; readonly user: string }>(
   caller: Caller,
   find: () => Promise<T | undefined>,
 ): Promise<T | undefined> {
   const reach = reachOf(caller)
   const found = reach && (await find())
   if (found === undefined || found.user === caller.user) return found
-  if (!(await reach?.has(found.user))) return undefined
+  if (!(await reach?.has(found.user)) && !(await keptWork(caller)).includes(found.id))
+    return undefined
   caller.usesPower?.(found.user)
   return found
 }

@@ -8,6 +8,7 @@ export const RESTORE_RULES: Readonly<Record<string, RestoreRule>> = {
   job_texts: { harmless: 'A text runs only with its job.' },
   migrations: { harmless: 'It describes the schema.' },
   nodes: { step: 'drainNodes' },
+  role_work: { harmless: 'Its rows count only while their sessions and jobs run.' },
   runtimes: { harmless: 'A session accepts only the runtime that its job names.' },
   removed_sessions: { addLater: 'id' },
   saml_requests: { addLater: 'id' },

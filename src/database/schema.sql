@@ -154,6 +154,7 @@ CREATE TABLE atelier.openid_users (
   home text,
   written_at timestamptz NOT NULL DEFAULT now(),
   email text,
+  real_name text,
   PRIMARY KEY (user_name)
 );
 CREATE INDEX openid_users_written ON atelier.openid_users USING btree (written_at);
@@ -344,6 +345,13 @@ CREATE TABLE atelier.removed_sessions (
   PRIMARY KEY (id)
 );
 CREATE INDEX removed_sessions_by_age ON atelier.removed_sessions USING btree (removed_at);
+
+-- A session or job that has not ended, and a group of a role that its owner was in meanwhile.
+CREATE TABLE atelier.role_work (
+  id text NOT NULL,
+  group_name text NOT NULL,
+  PRIMARY KEY (id, group_name)
+);
 
 -- A row is an archive of the programs with which the sessions of one build start.
 -- Nodes send it to hosts that lack these programs.

@@ -52,6 +52,8 @@ export interface JobListQuery {
   readonly user?: string | undefined
   /** Filter by several users. */
   readonly users?: readonly string[] | undefined
+  /** The ids of jobs that count as those of `users`. */
+  readonly kept?: readonly string[] | undefined
   readonly states?: readonly JobState[] | undefined
   /** True for jobs that failed or ended with an error, false for all others. */
   readonly failed?: boolean | undefined

@@ -161,6 +161,8 @@ export interface UserLimits extends SessionLimits {
   readonly gpus: number | null
   /** GPUs of the nodes for all sessions and jobs together. */
   readonly totalGpus?: number
+  /** The quota of the home's file system. 0 lifts it. */
+  readonly diskMib?: number
   /** In clusters on other hosts. */
   readonly timeLimitSeconds: number | null
   /** Names of Launcher clusters; the first is the default. */
@@ -274,6 +276,7 @@ function asLimits(table: Config['limits'][string]): UserLimits {
     customResources: table.custom_resources ?? null,
     gpus: gpus ?? null,
     ...(table.total_gpus !== undefined && { totalGpus: table.total_gpus }),
+    ...(table.disk_mib !== undefined && { diskMib: table.disk_mib }),
     timeLimitSeconds: table.time_limit_seconds ?? null,
     clusters: clusters ?? null,
     queues: queues ?? null,

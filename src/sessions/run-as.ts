@@ -1,5 +1,6 @@
 import { nanoid } from 'nanoid'
 import { endJob } from '../launcher/end-job.ts'
+import { FULL_DISK_TAG } from '../launcher/service/job.ts'
 import type { Launcher } from '../launcher/service/launcher.ts'
 import type { Need } from './helper/next-helper-step.ts'
 import type { RunAs } from '../ides/environments/versions.ts'
@@ -17,6 +18,8 @@ export interface ScriptKind {
   readonly partial?: boolean
   /** The default is `work`. */
   readonly need?: Need
+  /** Whether it must also start while the server's disk is full. */
+  readonly runsOnFullDisk?: boolean
 }
 
 /** Runs scripts as jobs of the Launcher, because only the Launcher can run as any account. Returns what the script printed. */
@@ -41,7 +44,7 @@ export function runAsBy(
         args: ['-c', script],
         environment,
         workingDirectory: await homeOf(user),
-        tags: [`atelier-${name}`],
+        tags: [`atelier-${name}`, ...(kind.runsOnFullDisk ? [FULL_DISK_TAG] : [])],
       },
       `${name}.${nanoid()}`,
     )

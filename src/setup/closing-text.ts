@@ -1,3 +1,4 @@
+import { QUOTA_MANUAL } from '../system/linux/disk-quota.ts'
 import { canEnforceLimits } from './capacity.ts'
 import { PATHS } from './paths.ts'
 import type { Server } from './server.ts'
@@ -46,6 +47,8 @@ function siteNotes(context: StepContext) {
   const admin = findAdmin(context)
   const doctor = `atelier doctor${admin === undefined ? '' : ` --user ${admin}`}`
   const isFirst = origin.kind !== 'join'
+  const homes =
+    context.config.accounts.uids === undefined ? answers.homes : context.config.accounts.homes
   const hasTimer = server.stat(`${PATHS.units}/timers.target.wants/atelier-backup.timer`)
   return [
     siteFile !== undefined &&
@@ -56,6 +59,9 @@ function siteNotes(context: StepContext) {
         : 'There is no daily backup, because atelier-backup.timer is not enabled.'),
     !canEnforceLimits(server) &&
       'This server has no cgroups for memory and processes, as in many containers. So its limits are weaker, and the doctor reports that.',
+    isFirst &&
+      !server.hasQuotas(homes) &&
+      `This server enforces no disk quotas in ${homes}, so one user can fill that disk. To turn them on, see ${QUOTA_MANUAL}`,
     hasBalancer(context) &&
       `Add port 8787 of this server to your load balancer. Then run: ${doctor}`,
     !hasBalancer(context) &&

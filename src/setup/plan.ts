@@ -8,6 +8,7 @@ import { backupsStep } from './steps/backups.ts'
 import { certificateStep } from './steps/certificate.ts'
 import { clusterStep } from './steps/cluster.ts'
 import { configurationStep, planConfigText } from './steps/configuration.ts'
+import { databaseRestartStep } from './steps/database-restart.ts'
 import { databaseStep } from './steps/database.ts'
 import { doctorStep, quickChecks } from './steps/doctor.ts'
 import { foldersStep } from './steps/folders.ts'
@@ -44,6 +45,7 @@ const STEPS: readonly ((context: StepContext) => Step | undefined)[] = [
   nginxStep,
   idesStep,
   reservesStep,
+  databaseRestartStep,
   servicesStep,
   backupsStep,
   siteFileStep,

@@ -13,6 +13,7 @@ import { clockAhead } from '../nodes/node-checks.ts'
 import { parsePasswd } from '../system/accounts/accounts.ts'
 import { isWritable } from '../system/files/file-access.ts'
 import type { PackageManager } from '../system/package-manager.ts'
+import { enforcesQuotas } from '../system/linux/disk-quota.ts'
 import type { LocalPostgres, RemoteDatabase, Server, Surroundings } from './server.ts'
 
 const MAX_OUTPUT_BYTES = 64 * 2 ** 20
@@ -52,6 +53,7 @@ export function thisServer(packageManager: PackageManager, environment: NodeJS.P
     },
     list: (path) => unlessMissing(() => readdirSync(path)) ?? [],
     canWrite: isWritable,
+    hasQuotas: enforcesQuotas,
     account: (key) => parsePasswd(output('getent', 'passwd', '--', `${key}`) ?? ''),
     group(key) {
       const [name, , gid] = output('getent', 'group', '--', `${key}`)?.split(':') ?? []

@@ -16,6 +16,8 @@ export interface Server {
   /** Returns the names in a folder; none if it does not exist. */
   list(path: string): readonly string[]
   canWrite(path: string): boolean
+  /** Returns whether the kernel enforces the disk quotas of users in a folder. */
+  hasQuotas(path: string): boolean
   account(nameOrId: string | number): Account | undefined
   group(nameOrId: string | number): { readonly name: string; readonly gid: number } | undefined
   groupsOf(account: string): readonly string[]

@@ -257,7 +257,7 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
     wireHints(opened, { work, signIn, apiTokens }),
     wireGpus(opened, { work, launcher, nodes }),
     dashboard,
-    wireDisks(opened, { homes }),
+    wireDisks(opened, { homes, signIn, launcher, userLimits, outbox: mail.outbox }),
     history,
     noticeSubject,
     auditSubject,

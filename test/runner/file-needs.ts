@@ -44,6 +44,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/credentials/assistant': ['network', 'ss'],
   'long/credentials/kerberos': ['kerberos'],
   'long/credentials/lake': ['slurm', 'r'],
+  'long/disks/student-fills-disk': ['accounts', 'mounts'],
   'long/disks/quotas': ['nfs', 'quota'],
   'long/failover/patroni': ['patroni', 'accounts'],
   'long/gpus/': ['cgroups'],

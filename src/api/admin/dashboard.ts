@@ -15,7 +15,7 @@ import {
 } from './dashboard-json.ts'
 import { type GpuHolders, gpusJson } from '../nodes/gpus.ts'
 import { nodeJson } from '../nodes/node-json.ts'
-import { reachedUsers } from '../others.ts'
+import { keptWork, reachedUsers } from '../others.ts'
 import { queryInteger } from '../request-fields.ts'
 
 export interface DashboardDeps {
@@ -116,7 +116,12 @@ export function dashboardRoutes(api: Api, deps: DashboardDeps & GpuHolders): voi
   api.add('admin', listWork, async (request) => {
     const { user, limit } = request.query
     const users = await reachedUsers(request)
-    const found = await unfinished.list({ user, users, limit: limit + 1 })
+    const found = await unfinished.list({
+      user,
+      users,
+      kept: await keptWork(request),
+      limit: limit + 1,
+    })
     const items = found.slice(0, limit).map(runningJson)
     return { status: 200, body: { items, more: found.length > limit } }
   })

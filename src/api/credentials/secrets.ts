@@ -1,8 +1,11 @@
 import { z } from 'zod'
+import { roleSecretProblem } from '../../credentials/secrets/secret-rules.ts'
 import type { SecretOwner } from '../../credentials/secrets/secret.ts'
 import type { Secrets } from '../../credentials/secrets/secrets.ts'
+import { AtelierError } from '../../errors.ts'
 import { type AuditedDeps, recordRequest } from '../admin/audited-requests.ts'
 import type { Api } from '../api.ts'
+import type { Caller } from '../others.ts'
 
 const isFile = z
   .boolean()
@@ -52,6 +55,7 @@ const DELETE = {
 
 const OWN = { path: '/secrets/{name}', params: { name: z.string().max(200) } } as const
 const OF_GROUP = {
+  right: 'secrets',
   administrators: true,
   path: '/group-secrets/{name}',
   params: OWN.params,
@@ -74,9 +78,10 @@ const deleteSecret = { ...DELETE, ...OWN, id: 'deleteSecret', summary: 'Delete a
 const listGroupSecrets = {
   ...LIST,
   id: 'listGroupSecrets',
+  right: 'secrets',
   administrators: true,
   path: '/group-secrets',
-  summary: 'List the secrets of all groups',
+  summary: 'List the secrets of all groups, or of those of your role',
 } as const
 const setGroupSecret = {
   ...SET,
@@ -129,11 +134,34 @@ export function secretRoutes(api: Api, deps: AuditedDeps & { readonly secrets: S
   api.add('jobs', deleteSecret, ({ ctx, user, params }) =>
     change(ctx, { user, group: null }, params.name),
   )
-  api.add('admin', listGroupSecrets, () => list(null))
-  api.add('admin', setGroupSecret, ({ ctx, query: { group }, params, body }) =>
-    change(ctx, { user: null, group }, params.name, body),
+  api.add('admin', listGroupSecrets, async (request) => {
+    const { status, body } = await list(null)
+    return {
+      status,
+      body: { items: body.items.filter(({ group }) => hasGroup(request, group ?? '')) },
+    }
+  })
+  api.add('admin', setGroupSecret, (request) =>
+    change(request.ctx, groupOwner(request), request.params.name, request.body),
   )
-  api.add('admin', deleteGroupSecret, ({ ctx, query: { group }, params }) =>
-    change(ctx, { user: null, group }, params.name),
+  api.add('admin', deleteGroupSecret, (request) =>
+    change(request.ctx, groupOwner(request), request.params.name),
   )
+}
+
+function hasGroup({ role, roles }: Caller, group: string): boolean {
+  return role === 'administrator' || roles?.groupsFor('secrets').includes(group) === true
+}
+
+/** Returns the group whose secret a request changes. Throws ADMINISTRATORS_ONLY if the caller's role does not allow it. */
+function groupOwner(
+  request: Caller & { query: { group: string }; params: { name: string } },
+): SecretOwner {
+  const { group } = request.query
+  if (!hasGroup(request, group))
+    throw new AtelierError('ADMINISTRATORS_ONLY', 'Your role does not cover this group.')
+  const problem =
+    request.role === 'administrator' ? undefined : roleSecretProblem(request.params.name)
+  if (problem !== undefined) throw new AtelierError('ADMINISTRATORS_ONLY', problem)
+  return { user: null, group }
 }

@@ -2,7 +2,7 @@ import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { nanoid } from 'nanoid'
 import { endJob } from '../../launcher/end-job.ts'
-import { isFinalStatus } from '../../launcher/service/job.ts'
+import { FULL_DISK_TAG, isFinalStatus } from '../../launcher/service/job.ts'
 import type { Launcher } from '../../launcher/service/launcher.ts'
 import { FILE_SERVER_ENVIRONMENT } from '../../sessions/helper/helper-job.ts'
 import { connectToIde, type IdeAddress } from '../../sessions/ide-connection.ts'
@@ -49,7 +49,7 @@ export class LocalFileServers implements FileServerLocator {
         args: [join(dirname(program.script), 'files.js')],
         environment: FILE_SERVER_ENVIRONMENT,
         workingDirectory: '/',
-        tags: ['atelier-files'],
+        tags: ['atelier-files', FULL_DISK_TAG],
       },
       `files.${nanoid()}`,
     )

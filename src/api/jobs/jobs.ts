@@ -18,7 +18,7 @@ import {
 import { checkChoice, type ClusterChoiceDeps } from '../sessions/cluster-choices.ts'
 import { jobBody, stopBody } from './job-bodies.ts'
 import { jobResponse, type JobExtras, jobJson } from './job-json.ts'
-import { requestedUsers, type Caller, isByRole } from '../others.ts'
+import { requestedUsers, type Caller, isByRole, keptWork } from '../others.ts'
 import { stopJobFor } from '../stops.ts'
 import { jobFor } from './others-jobs.ts'
 import { withoutOutput } from '../../jobs/job-sentences.ts'
@@ -184,6 +184,7 @@ export function jobRoutes(api: Api, deps: JobDeps): void {
     const found = await jobs.listJobs({
       ...query,
       ...(await requestedUsers(request, user)),
+      kept: user === '*' ? await keptWork(request) : undefined,
       states,
       failed: failed && failed === 'true',
       text,

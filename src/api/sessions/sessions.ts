@@ -18,10 +18,10 @@ import {
 import { checkChoice, type ClusterChoiceDeps } from './cluster-choices.ts'
 import {
   amongAll,
+  keptWork,
   requestedUsers,
   type Caller,
   isByRole,
-  ofUsers,
   requireAdministrator,
 } from '../others.ts'
 import { stopSessionFor } from '../stops.ts'
@@ -178,8 +178,10 @@ export function sessionRoutes(api: Api, deps: SessionDeps): void {
   api.add('read', listSessions, async (request) => {
     const { query } = request
     const { user, users } = await requestedUsers(request, query.user)
+    const [owners, kept] = [new Set(users), new Set(users && (await keptWork(request)))]
+    const isShown = (session: Session) => !users || owners.has(session.user) || kept.has(session.id)
     const found =
-      user === undefined ? ofUsers(sessions.allSessions(), users) : sessions.listSessions(user)
+      user === undefined ? sessions.allSessions().filter(isShown) : sessions.listSessions(user)
     const elsewhere = found.filter(({ cluster, state }) => cluster !== null && !isFinal(state))
     if (elsewhere.length > 0) await extras.outlook?.refresh(elsewhere)
     const all = found.map((session) => shownTo(request, session))

@@ -14,6 +14,10 @@ export const meResponse = z.object({
     .array(z.enum(RIGHTS))
     .readonly()
     .describe('The rights over other users. A token needs the scope "admin" for them.'),
+  secretGroups: textList
+    .readonly()
+    .optional()
+    .describe('The groups whose secrets a role lets the user set.'),
   host: z.string().describe('The name of the node.'),
   version: z.string().describe('The Atelier version.'),
   signIn: waysResponse,

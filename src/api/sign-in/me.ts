@@ -38,6 +38,9 @@ export function meRoutes(api: Api, { host, live, version, ways, accounts, homeOf
         role: request.role,
         roles: request.roles?.names ?? [],
         rights: RIGHTS.filter((right) => reachOf({ ...request, right }) !== undefined),
+        ...(request.roles?.reachOf('secrets') && {
+          secretGroups: request.roles.groupsFor('secrets'),
+        }),
         host,
         version,
         signIn: withProvider(ways()),

@@ -24,8 +24,11 @@ export const userResponse = z
       .array(z.string())
       .optional()
       .describe('The roles that the configuration gives the user.'),
-    realName: optionalText.describe('In lists: the name in the account of the system.'),
-    groups: z.array(z.string()).optional().describe('In lists: the groups, if they are known.'),
+    realName: optionalText.describe(
+      'The name of the person, from the identity provider or the account of the system.',
+    ),
+    email: optionalText.describe('The verified address that the identity provider has sent.'),
+    groups: z.array(z.string()).optional().describe('The groups, if they are known.'),
     uid: z.int().nullable().describe('The uid to which the name is bound.'),
     issuer: textOrNull.describe('The identity provider to which the name is bound.'),
     subject: textOrNull.describe('The id of the person there.'),

@@ -20,7 +20,7 @@ export interface UserDeps extends RoleDeps {
   readonly users: Pick<KnownUsers, 'readAll' | 'all' | 'get'>
   readonly accounts: Pick<UserAccess, 'judge' | 'isAdministrator' | 'accessEnd' | 'warningOf'>
   readonly userAdministration: UserAdministration
-  readonly claims: Pick<ProviderUsers, 'find'>
+  readonly claims: Pick<ProviderUsers, 'find' | 'all'>
   readonly apiTokens: Pick<ApiTokens, 'listTokens' | 'revokeToken'>
   readonly sessions: Pick<Sessions, 'listSessions' | 'findSession' | 'stopSession'>
   readonly runningJobs: Pick<RunningJobs, 'all'>
@@ -43,7 +43,11 @@ const listUsers = {
   path: '/users',
   summary: 'List the users, by name',
   query: {
-    text: z.string().max(300).default('').describe('Text in the name or subject, ignoring case.'),
+    text: z
+      .string()
+      .max(300)
+      .default('')
+      .describe('Text in the user name, real name, address or subject, ignoring case.'),
     group: z.string().max(300).default('').describe('Only the members of this group.'),
     after: z.string().max(300).default('').describe('`next` of the previous page.'),
     limit: z.coerce.number().int().min(1).max(200).default(50),
@@ -87,8 +91,13 @@ export function userRoutes(api: Api, deps: UserDeps): void {
     const { text, group, after, limit } = request.query
     await users.readAll()
     const reached = (await reachedUsers(request))?.flatMap((name) => users.get(name) ?? [])
-    const hasText = ({ name, person }: User) =>
-      [name, person?.subject ?? ''].some((each) => each.toLowerCase().includes(text.toLowerCase()))
+    const identities = await deps.claims.all()
+    const hasText = ({ name, person }: User) => {
+      const { realName, email } = identities.get(name) ?? {}
+      return [name, person?.subject, realName, email].some((field) =>
+        field?.toLowerCase().includes(text.toLowerCase()),
+      )
+    }
     const named = (reached ?? users.all())
       .filter((user) => user.name > after && hasText(user) && !user.isErased)
       .toSorted((a, b) => (a.name < b.name ? -1 : 1))
@@ -106,20 +115,20 @@ export function userRoutes(api: Api, deps: UserDeps): void {
     return { status: 200, body: { items: shown, next, ...(group !== '' && { group }) } }
   })
 
-  api.add('admin', getUser, async (request) => ({
-    status: 200,
-    body: await shownTo(request, await userAdministration.findUser(request.params.user)),
-  }))
+  api.add('admin', getUser, async (request) => {
+    const details = await shownTo(request, await userAdministration.findUser(request.params.user))
+    return { status: 200, body: { ...details, ...(await personOf(details)) } }
+  })
 }
 
 /** Returns what helps to recognize a user; nothing if the name service does not answer. It gathers simultaneous calls. */
-async function personOf({ name, access }: UserDetailsJson) {
+async function personOf({ name, access, realName: fromProvider }: UserDetailsJson) {
   if (access === 'unknown' || access === 'other-account') return {}
   const [realName, groups] = await Promise.all([
     nameService.realNameOf(name),
     findGroups(name),
   ]).catch(() => [])
-  return { realName: realName || undefined, groups }
+  return { realName: fromProvider ?? (realName || undefined), groups }
 }
 
 /** Returns the members of a group among `users`, and stops when it has `enough`. Throws NAME_SERVICE_UNAVAILABLE. */
@@ -153,6 +162,7 @@ export async function collectUserDetails(
   const tokens = await apiTokens.listTokens(user.name)
   const schedules = await deps.schedules.listSchedules(user.name)
   const lastActive = await deps.pastUse.lastActive(user.name)
+  const identity = user.confirmedAt === null ? undefined : await claims.find(user.name)
   const counts = {
     sessions: sessions.length,
     jobs: jobs.length,
@@ -169,7 +179,9 @@ export async function collectUserDetails(
     }),
     isAdministrator: standing && (await accounts.isAdministrator(user.name).catch(() => undefined)),
     roles: standing?.admitted ? (await deps.roles.heldBy(user.name)).names : [],
-    providerGroups: user.confirmedAt === null ? [] : ((await claims.find(user.name))?.groups ?? []),
+    realName: identity?.realName,
+    email: identity?.email,
+    providerGroups: identity?.groups ?? [],
     sessions: sessions.map(({ id, name, ide, state }) => ({ id, name, ide, state })),
     failedSessions: deps.sessions
       .listSessions(user.name)

@@ -8,6 +8,8 @@ const MAX_GROUPS = 2000
 const ACCOUNT_NAME = /^(?!\d+$)[\p{L}\p{N}_][\p{L}\p{N}_.@+-]{0,255}$/u
 // As `limits."@GROUP"` accepts them.
 const PRINTABLE_NAME = /^\P{Cc}{1,255}$/u
+/** Without the characters that could reverse the text around a name. */
+const REAL_NAME = /^[^\p{Cc}\p{Cs}\p{Bidi_Control}]{1,200}$/u
 const HOME = /^\/[^\p{Cc}:]{0,1000}$/u
 
 /**
@@ -27,8 +29,10 @@ export interface Identity {
   readonly uid: number | null
   readonly gid: number | null
   readonly home: string | null
-  /** The address for mail. Only the store keeps it. */
+  /** The address for mail. */
   readonly email?: string
+  /** The name of the person. Users can often choose it, so it identifies no user. */
+  readonly realName?: string
 }
 
 /** How to read the claims of an identity provider. */
@@ -70,16 +74,25 @@ export function parseIdentity(claims: Claims, rules: ClaimRules): Identity {
     home: claims['homeDirectory'],
     email:
       rules.mailClaim === undefined ? verifiedAddress(claims) : claimOf(claims, rules.mailClaim),
+    realName: claims['name'] ?? joinNames(claims['given_name'], claims['family_name']),
   })
 }
 
 /** Returns the identity of an account with those of the provider's values that are valid. */
 export function identityWith(
   user: string,
-  sent: { groups: readonly unknown[]; uid: unknown; gid: unknown; home: unknown; email?: unknown },
+  sent: {
+    groups: readonly unknown[]
+    uid: unknown
+    gid: unknown
+    home: unknown
+    email?: unknown
+    realName?: unknown
+  },
 ): Identity {
   const groups = new Set(sent.groups.flatMap((each) => textOf(each, PRINTABLE_NAME) ?? []))
   const email = textOf(sent.email, MAIL_ADDRESS)
+  const realName = textOf(sent.realName, REAL_NAME)?.trim()
   return {
     user,
     groups: [...groups].slice(0, MAX_GROUPS),
@@ -87,7 +100,13 @@ export function identityWith(
     gid: idOf(sent.gid),
     home: textOf(sent.home, HOME) ?? null,
     ...(email !== undefined && { email }),
+    ...(realName && { realName }),
   }
+}
+
+/** Joins the given name and the family name, as far as they are texts. */
+export function joinNames(...parts: readonly unknown[]): string {
+  return parts.filter((part) => typeof part === 'string').join(' ')
 }
 
 /** Returns the account for the provider's name of a user, which the configuration `key` has chosen. Throws ACCOUNT_REFUSED. */

@@ -2,13 +2,13 @@ import type { Audit } from '../../audit/audit-event.ts'
 import type { LiveConfig } from '../../config/live-config.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Log } from '../../log.ts'
-import { isSameIgnoringCase } from '../../system/accounts/name-service.ts'
 import type { Task } from '../../system/task.ts'
 import type { SealedText } from '../sealed-text.ts'
 import type { SignIns } from '../sign-ins.ts'
 import { whyUnconfirmed } from '../users/confirmations.ts'
 import type { KnownUsers } from '../users/known-users.ts'
 import type { DueRenewal, ProviderStore, TokenEnd } from '../users/provider-store.ts'
+import { isCalled } from '../users/user.ts'
 import { describeFailure } from './failures.ts'
 import type { Identity } from './identity.ts'
 import type { OpenIdProvider, ProviderResponse } from './provider.ts'
@@ -114,9 +114,7 @@ export class RenewClaims implements Task {
         'cannot renew the claims of a user',
       )
     }
-    const isSent = (name: string | null) =>
-      isSameIgnoringCase(identity?.user ?? '', name ?? due.name)
-    if (identity !== undefined && ![due.name, due.alias].some(isSent)) {
+    if (identity !== undefined && !isCalled(due, identity.user)) {
       return this.#deny(due, `The user's name is now ${identity.user}.`)
     }
     this.#unwritten.add(async () => {

@@ -45,6 +45,12 @@ export class ProviderUsers {
     return this.#cache.get(user)
   }
 
+  /** Returns all identities by their users. During an outage of the database, they are the last known ones. */
+  async all(): Promise<ReadonlyMap<string, Identity>> {
+    await this.refresh().catch(() => undefined)
+    return this.#cache
+  }
+
   /** Reads the identities that are new since the last time. Throws DATABASE_UNAVAILABLE. */
   async refresh(): Promise<void> {
     this.#reading ??= this.#read().finally(() => (this.#reading = undefined))

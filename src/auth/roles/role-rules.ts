@@ -23,6 +23,11 @@ export function overFor(right: Right, roles: RoleTables): readonly string[] {
   return Object.values(roles).flatMap(({ may, over }) => (may.some(gives) ? over : []))
 }
 
+/** Returns the names of the groups among values of `over`. */
+export function groupsIn(over: readonly string[]): readonly string[] {
+  return [...new Set(over.flatMap((value) => (value.startsWith('@') ? value.slice(1) : [])))]
+}
+
 /** True if one of the values of `over` covers the user. */
 export function covers(over: readonly string[], subject: Subject): boolean {
   const { name, groups, isAdministrator } = subject

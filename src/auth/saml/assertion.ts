@@ -6,6 +6,7 @@ import {
   type Identity,
   identityWith,
   isPlainName,
+  joinNames,
 } from '../openid/identity.ts'
 import { attributeOf, elementsAt, textOf, type XmlElement } from './xml.ts'
 
@@ -16,6 +17,17 @@ const MAIL_ATTRIBUTES = [
   'urn:oid:0.9.2342.19200300.100.1.3',
   'http://schemas.xmlsoap.org/ws/2005/05/identity/claims/emailaddress',
 ]
+
+/** The usual names of the attributes with the name of a person, and with its parts. */
+const NAME_ATTRIBUTES = {
+  whole: [
+    'displayName',
+    'urn:oid:2.16.840.1.113730.3.1.241',
+    'http://schemas.microsoft.com/identity/claims/displayname',
+  ],
+  given: ['givenName', 'urn:oid:2.5.4.42'],
+  family: ['sn', 'surname', 'urn:oid:2.5.4.4'],
+}
 
 /** The format of a NameID that always stands for the same person. */
 export const PERSISTENT = 'urn:oasis:names:tc:SAML:2.0:nameid-format:persistent'
@@ -54,12 +66,16 @@ export function userIn(
       `Only users of ${domains.join(', ')} may sign in here, and your identity provider sent a name without a domain. Ask your administrator to change auth.saml_user_attribute, or to set auth.openid_trust_plain_names.`,
     )
   }
+  const first = (names: readonly string[]) => names.flatMap((name) => valuesOf(assertion, name))[0]
   const identity = identityWith(accountName(name, claimRules(config), 'auth.saml_user_attribute'), {
     groups: config.auth.saml_groups_attributes.flatMap((each) => valuesOf(assertion, each)),
     uid: valuesOf(assertion, 'uidNumber')[0],
     gid: valuesOf(assertion, 'gidNumber')[0],
     home: valuesOf(assertion, 'homeDirectory')[0],
-    email: MAIL_ATTRIBUTES.flatMap((each) => valuesOf(assertion, each))[0],
+    email: first(MAIL_ATTRIBUTES),
+    realName:
+      first(NAME_ATTRIBUTES.whole) ??
+      joinNames(first(NAME_ATTRIBUTES.given), first(NAME_ATTRIBUTES.family)),
   })
   return {
     identity,

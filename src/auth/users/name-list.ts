@@ -5,11 +5,17 @@ import { LINUX_NAME, linuxName } from '../../system/accounts/linux-name.ts'
 /** The largest list of users, in bytes. */
 export const LIST_BYTES = 2 * 1024 * 1024
 
-const USER_TITLE = /^((user|login|account)[\s_-]*(name|id)?s?|uid|net[\s_-]*id)$/i
+const USER_TITLE = /^((user|login|account)[\s_-]*(name|id)?s?|uid|net[\s_-]*id|sis login id)$/i
 const ADDRESS_TITLE = /^(e-?)?mail([\s_-]*address(es)?)?$/i
 /** Titles that say too little among several columns. */
 const VAGUE_TITLE = /^(name|id)s?$/i
 const PERSON_TITLE = /^(first|last|given|family|full|sur)[\s_-]*names?$/i
+
+/** A user that a list may name, with the address from the identity provider. */
+interface KnownUser {
+  readonly name: string
+  readonly email?: string | undefined
+}
 
 /** The users that a list names, and its other values in that column. */
 export interface ListedUsers {
@@ -37,7 +43,7 @@ export class UnclearColumn extends Error {
  */
 export function readNameList(
   file: Uint8Array,
-  known: readonly string[],
+  known: readonly KnownUser[],
   column?: string,
 ): ListedUsers {
   const rows = rowsOf(file)
@@ -53,7 +59,7 @@ export function readNameList(
   const names = new Set(values.flatMap((cell) => userOf(cell) ?? []))
   const unknown = values.filter((cell) => userOf(cell) === undefined)
   // The addresses may be those of supervisors, if another column has the names of other users.
-  const others = new Set(known.filter((name) => !names.has(name)))
+  const others = new Set(known.map(({ name }) => name).filter((name) => !names.has(name)))
   if (
     column === undefined &&
     ADDRESS_TITLE.test(title) &&
@@ -92,8 +98,30 @@ function columnOf(first: readonly string[], wanted: string | undefined): number 
   return index
 }
 
-/** Returns a function that finds the user of a name or address among these `values`. Letter case matters between two known names. */
-function matcher(known: readonly string[], values: readonly string[], areUserNames: boolean) {
+/** Returns a function that finds the user of a name or address among these `values`. A stored address decides first. */
+function matcher(known: readonly KnownUser[], values: readonly string[], areUserNames: boolean) {
+  const owners = new Map<string, readonly string[]>()
+  for (const { name, email } of known) {
+    if (email) owners.set(email.toLowerCase(), [...(owners.get(email.toLowerCase()) ?? []), name])
+  }
+  const byName = nameMatcher(known, values, areUserNames)
+  return (cell: string): string | undefined => {
+    const [owner, other] = owners.get(cell.toLowerCase()) ?? []
+    if (other === undefined) return owner ?? byName(cell)
+    throw new Error(
+      `The users ${owner} and ${other} have the address ${cell}. Write the name instead.`,
+    )
+  }
+}
+
+/** Like `matcher`, by the names alone. Letter case matters between two known names. */
+function nameMatcher(
+  users: readonly KnownUser[],
+  values: readonly string[],
+  areUserNames: boolean,
+) {
+  const known = users.map(({ name }) => name)
+  const withAddress = new Set(users.flatMap(({ name, email }) => (email ? name : [])))
   const exact = new Set(known)
   const spellings = new Map<string, string | undefined>()
   for (const name of known)
@@ -113,6 +141,8 @@ function matcher(known: readonly string[], values: readonly string[], areUserNam
     if (!areUserNames && !exact.has(cell) && /^\p{Lu}\p{Ll}+$/u.test(cell)) return undefined
     const user = named(cell) ?? named(cell.replace(/@[^@\s]+$/, ''))
     if (user === named(cell)) return user
+    // The part before @ says nothing about a user with another address.
+    if (user !== undefined && withAddress.has(user)) return undefined
     if (hasNames)
       throw new Error(
         `The list mixes names and addresses, so ${cell} may not be ${user}. Write the name instead.`,

@@ -1,3 +1,4 @@
+import { isRespelled } from '../../system/accounts/linux-name.ts'
 import { ownCommand } from '../../system/own-command.ts'
 
 /**
@@ -132,7 +133,9 @@ export function userFor(
   owned: readonly User[],
   keepsAccount = false,
 ): { readonly name: string } | { readonly refusal: string } {
-  const own = owned.find(({ name, alias }) => [name, alias].includes(sent))
+  const own =
+    owned.find(({ name, alias }) => [name, alias].includes(sent)) ??
+    owned.find((user) => isCalled(user, sent))
   if (owned.some((user) => user !== own && user.lock !== null)) return { refusal: REFUSALS.locked }
   const [earlier] = owned
   if (own !== undefined || earlier === undefined) return { name: own?.name ?? sent }
@@ -142,6 +145,11 @@ export function userFor(
   return {
     refusal: `Your identity provider now calls you ${sent}, but your work here belongs to the user ${earlier.name}. Ask your administrator to run: ${command}`,
   }
+}
+
+/** Returns whether the provider, which has confirmed the person, still uses the user's name or alias, in any letter case. */
+export function isCalled({ name, alias }: Pick<User, 'name' | 'alias'>, sent: string): boolean {
+  return isRespelled(sent, name) || (alias !== null && isRespelled(sent, alias))
 }
 
 /** Returns the name of the user whose alias `sent` is, or else `sent`. */

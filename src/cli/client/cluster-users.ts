@@ -14,7 +14,9 @@ const userBody = z.looseObject({
   subject: z.string().nullable(),
   signedInAt: z.string().nullable(),
   accessEndsAt: z.string().nullable(),
-  // Nodes of earlier releases do not send these five.
+  // Nodes of earlier releases do not send these seven.
+  realName: z.string().optional(),
+  email: z.string().optional(),
   isAdministrator: z.boolean().optional(),
   tokenSubject: z.string().optional(),
   lastActiveAt: z.string().nullish(),

@@ -18,7 +18,7 @@ type Options = ConfigOptions & JsonOption & UserOption & { readonly group?: stri
 const NAME = ['<name>', 'the name of its variable'] as const
 const GROUP = [
   '--group <name>',
-  'for administrators: the group whose members get the secret, and can read it',
+  'for administrators and roles: the group whose members get the secret, and can read it',
   oneGroup,
 ] as const
 
@@ -62,7 +62,10 @@ export function secretCommand(context: CliContext): Command {
     description: 'Shows the names of your secrets and of those of your groups, but no values.',
     examples: [['atelier secret list', 'as a table']],
   })
-    .option('--all-groups', 'for administrators: the secrets of all groups')
+    .option(
+      '--all-groups',
+      'for administrators and roles: the secrets of all groups that you manage',
+    )
     .action(async (options: Options & { allGroups?: true }) => {
       const client = await (options.allGroups ? connectAsAdministrator : connect)(context, options)
       const path = options.allGroups ? '/api/v1/group-secrets' : '/api/v1/secrets'

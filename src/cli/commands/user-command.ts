@@ -13,6 +13,7 @@ import { CommandFailure } from '../failure.ts'
 import { print, textTable } from '../print.ts'
 import {
   changeUsers,
+  describePerson,
   isSelection,
   type Selection,
   selectUsers,
@@ -70,6 +71,7 @@ function showing(context: CliContext): readonly Command[] {
       'JOBS',
       'TOKENS',
       'SCHEDULES',
+      'PERSON',
     ]
     print(context, options, { text: textTable(headings, items.map(rowOf)), json: { items } })
   })
@@ -275,12 +277,23 @@ function rowOf(user: ClusterUser): readonly string[] {
   const standing = `${role ?? access}${user.warning ? ', unconfirmed' : ''}`
   const { sessions, jobs, tokens, schedules } = counts
   const signedIn = signedInAt === null ? '-' : formatTime(signedInAt)
-  return [name, standing, uid ?? '-', signedIn, sessions, jobs, tokens, schedules].map(String)
+  return [
+    name,
+    standing,
+    uid ?? '-',
+    signedIn,
+    sessions,
+    jobs,
+    tokens,
+    schedules,
+    describePerson(user) || '-',
+  ].map(String)
 }
 
 function detailsText(user: UserDetails): string {
   const { lock, subject, signedInAt, accessEndsAt } = user
   const facts = [
+    ['Person', describePerson(user)],
     ['Access', user.role ?? `${user.access}. ${user.refusal ?? ''}`],
     ['Roles', user.roles?.join(', ')],
     ['Warning', user.warning],

@@ -104,11 +104,7 @@ async function membersOf(
 async function readList(file: string, column: string | undefined, known: readonly ClusterUser[]) {
   try {
     const bytes = await buffer(createReadStream(file, { end: LIST_BYTES }))
-    return readNameList(
-      bytes,
-      known.map(({ name }) => name),
-      column,
-    )
+    return readNameList(bytes, known, column)
   } catch (cause) {
     const how = cause instanceof UnclearColumn ? ' Add --column, or put one name on each line.' : ''
     throw new CommandFailure(
@@ -116,6 +112,14 @@ async function readList(file: string, column: string | undefined, known: readonl
       `Cannot read ${file}. ${visibleText((cause as Error).message)}${how}`,
     )
   }
+}
+
+/** Returns the real name and the address of a user, as far as they are known. */
+export function describePerson({
+  realName,
+  email,
+}: Pick<ClusterUser, 'realName' | 'email'>): string {
+  return [realName, email].filter(Boolean).join(', ')
 }
 
 /** A change that is made to each selected user. */
@@ -139,7 +143,7 @@ export async function changeUsers(
 ): Promise<void> {
   const items = []
   for (const user of selected) {
-    const { name, access, lastActiveAt, counts } = user
+    const { name, realName, email, access, lastActiveAt, counts } = user
     const reason = skips(user)
     const problem = refusal?.(user)
     const preview = problem ? `would fail: ${problem}` : `would be ${done}`
@@ -153,10 +157,17 @@ export async function changeUsers(
         result = `failed: ${error.message}`
       }
     }
-    items.push({ name, access, lastActiveAt, running: counts.sessions + counts.jobs, result })
+    const running = counts.sessions + counts.jobs
+    items.push({ name, realName, email, access, lastActiveAt, running, result })
   }
-  const rows = items.map(({ name, access, lastActiveAt: at, running, result }) =>
-    [name, access, at ? formatTime(at) : '-', running, result].map(String),
+  const rows = items.map(({ name, access, lastActiveAt: at, running, result, ...person }) =>
+    [
+      describePerson(person) ? `${name} (${describePerson(person)})` : name,
+      access,
+      at ? formatTime(at) : '-',
+      running,
+      result,
+    ].map(String),
   )
   const count = items.filter(({ result }) => [done, `would be ${done}`].includes(result)).length
   const table = textTable(['NAME', 'ACCESS', 'LAST ACTIVITY', 'RUNNING', 'RESULT'], rows)

@@ -27,6 +27,7 @@ import { FirewallTable } from '../../launcher/service/private-ports/firewall-tab
 import { LauncherService } from '../../launcher/service/service.ts'
 import { SignIn } from '../../launcher/service/sign-in.ts'
 import { SignInThrottle } from '../../launcher/service/sign-in-throttle.ts'
+import { setUserQuotas } from '../../launcher/service/user-quotas.ts'
 import { systemdNotifier } from '../../system/linux/notify-systemd.ts'
 import type { Log } from '../../log.ts'
 import { nodeAccount } from '../../system/accounts/node-account.ts'
@@ -85,6 +86,7 @@ export async function runLauncher(context: CliContext, run: LauncherRun): Promis
     accountProgram: new AccountProgram({ path: () => live.config.launcher.account_program, log }),
     accounts: context.account.root ? localAccounts(config) : undefined,
     images,
+    setQuotas: (order) => setUserQuotas(order, config.launcher.minimum_uid),
     teams: {
       program: [context.execPath, context.script, 'launcher', '--team-folder'],
       directory: config.teams.directory,

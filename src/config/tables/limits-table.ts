@@ -90,6 +90,14 @@ export const limitsTable = z
         example: 1024,
         reloadable: true,
       }),
+      disk_mib: z.int().min(0).max(1_000_000_000).optional().register(KEY_FACTS, {
+        description:
+          "How much a user may store on the file system of the home directory. Atelier sets the kernel's quota, so that file system needs quotas. 0 lifts the quota.",
+        unit: 'MiB',
+        otherwise: "the value of the user's other tables, else Atelier leaves the quota as it is",
+        example: 5120,
+        reloadable: true,
+      }),
       open_files: z.int().min(64).max(1_000_000_000).optional().register(KEY_FACTS, {
         description: 'How many files each process of a session may have open.',
         least: 256,

@@ -3,7 +3,7 @@ import { KEY_FACTS } from '../key-facts.ts'
 import { LIMITS_NAME } from './limits-table.ts'
 
 /** What a role can allow. No right opens a session, a file or the output of a job. */
-export const RIGHTS = ['view', 'logs', 'stop', 'lock', 'usage', 'audit'] as const
+export const RIGHTS = ['view', 'logs', 'stop', 'lock', 'usage', 'audit', 'secrets'] as const
 
 export type Right = (typeof RIGHTS)[number]
 
@@ -35,7 +35,7 @@ export const rolesTable = z
         .min(1)
         .register(KEY_FACTS, {
           description:
-            'The rights of the role. view: list users and their work. logs: read why a session failed. stop: stop sessions and jobs, and pause schedules. lock: lock and unlock users, and revoke tokens. usage: read the usage. audit: read the audit log. logs, stop and lock include view.',
+            'The rights of the role. view: list users and their work. logs: read why a session failed. stop: stop sessions and jobs, and pause schedules. lock: lock and unlock users, and revoke tokens. usage: read the usage and the sizes of homes. audit: read the audit log. secrets: set the keys and passwords of the groups in over. logs, stop and lock include view.',
           otherwise: NEEDED,
           example: ['view', 'stop', 'usage'],
           right: `a list of these rights: ${RIGHTS.map((right) => `"${right}"`).join(', ')}`,

@@ -11,6 +11,16 @@ const MAX_TOTAL_BYTES = 128 * 1024
 const RESERVED =
   /^((ATELIER|GIVEN|BASH)_.*|HOME|USER|LOGNAME|SHELL|PATH|PWD|OLDPWD|IFS|E?UID|PPID|OPTIND|RANDOM|SECONDS|GROUPS|SHLVL|SHELLOPTS|BASHOPTS|JUPYTER_TOKEN|_)$/
 
+/** Other variables, such as PYTHONPATH, could run code in the sessions of a group. No role may do that. */
+const NAME_FOR_ROLES = /(_KEY|_KEY_ID|TOKEN|SECRET|PASSWORD)$/
+
+/** Returns why a role cannot change the secret of a group with this name; undefined if it can. */
+export function roleSecretProblem(name: string): string | undefined {
+  return NAME_FOR_ROLES.test(name)
+    ? undefined
+    : 'Your role can change only secrets whose names end in _KEY, _KEY_ID, TOKEN, SECRET or PASSWORD. Ask an administrator for others.'
+}
+
 /** Returns why a secret cannot be stored beside others with these sizes; undefined if it can. */
 export function secretProblem(
   { name, isFile }: SecretForm,

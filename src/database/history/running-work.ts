@@ -59,6 +59,8 @@ export interface RunningWorkStore {
   list(query: {
     readonly user?: string | undefined
     readonly users?: readonly string[] | undefined
+    /** The ids of sessions and jobs that count as those of `users`. */
+    readonly kept?: readonly string[]
     readonly limit: number
   }): Promise<readonly RunningWork[]>
   /** Returns users with current work, highest processor use or highest `first` first. */

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Prints the space of the home directory and of its file system, and the user's quota: bytes, limit, files, limit. Then prints
-# the same for each team folder in GIVEN_TEAMS that the user can change.
+# the same for each team folder in GIVEN_TEAMS that the user can change. With GIVEN_MEASURES, du stands in for a missing quota.
 export LC_ALL=C
 
 # Names the volume at `mount` in a pod. If the pod mounts the user's folder of a volume, all users get the same name.
@@ -34,6 +34,7 @@ if [ -n "$GIVEN_PROGRAM" ]; then
 else
   quota=$(system_quota)
 fi
+if [ -z "$quota" ] && [ -n "$GIVEN_MEASURES" ]; then quota="$(du -sxB1 . 2>/dev/null | cut -f 1) 0"; fi
 printf 'ATELIER-QUOTA %s\n' "$quota"
 
 [ -n "$GIVEN_TEAMS" ] || exit 0

@@ -3,6 +3,7 @@ import { programText, withValues } from '../../system/program-text.ts'
 
 const SCRIPT = programText(new URL('disk-use.sh', import.meta.url))
 const KERNEL_QUOTA = programText(new URL('kernel-quota.pl', import.meta.url))
+const DEFAULTS = { GIVEN_KERNEL_QUOTA: KERNEL_QUOTA, GIVEN_TEAMS: '', GIVEN_MEASURES: '' }
 const SPACE = /ATELIER-SPACE (\d{1,20}) (\d{1,20}) (\d{1,20}) (\d{1,20})\n/g
 const QUOTA = /ATELIER-QUOTA \s*(\d{1,20})\s+(\d{1,20})(?:\s+(\d{1,20})\s+(\d{1,20}))?\s*\n/
 /** A reading is stored, and its user can forge it. */
@@ -40,11 +41,12 @@ export type DiskUse = z.output<typeof diskUse>
 
 /** Returns the script that reads the disk use of the account that runs it, with the site's program if there is one. */
 export function diskScript(program = '', teamsDirectory = ''): string {
-  return withValues(SCRIPT, {
-    GIVEN_PROGRAM: program,
-    GIVEN_TEAMS: teamsDirectory,
-    GIVEN_KERNEL_QUOTA: KERNEL_QUOTA,
-  })
+  return withValues(SCRIPT, { ...DEFAULTS, GIVEN_PROGRAM: program, GIVEN_TEAMS: teamsDirectory })
+}
+
+/** Returns a script like `diskScript` for the home alone. If no quota counts its files, the script measures them. */
+export function homeSizeScript(program = ''): string {
+  return withValues(SCRIPT, { ...DEFAULTS, GIVEN_PROGRAM: program, GIVEN_MEASURES: 'yes' })
 }
 
 /** Parses the output of `diskScript`, which its user can forge. Returns undefined if the home did not respond. */
@@ -86,11 +88,17 @@ function shareOf(used: string | undefined, limit: string | undefined): DiskUse['
 }
 
 /** Selects from readings, newest first, the newest of the ten fullest file systems, and those of the ten largest users. */
-export function fullest<T extends DiskUse>(readings: readonly T[]) {
+export function fullest<T extends DiskUse & { readonly user: string }>(readings: readonly T[]) {
   const newest = new Map(readings.toReversed().map((each) => [each.fileSystem.name, each]))
   const room = ({ fileSystem: { used, free } }: T) => free / (used + free || 1)
   const size = ({ bytes }: T) => bytes?.used ?? 0
   const fileSystems = [...newest.values()].toSorted((a, b) => room(a) - room(b))
-  const users = readings.filter(size).toSorted((a, b) => size(b) - size(a))
+  const sized = new Map(
+    readings
+      .filter(size)
+      .toReversed()
+      .map((reading) => [reading.user, reading]),
+  )
+  const users = [...sized.values()].toSorted((a, b) => size(b) - size(a))
   return { fileSystems: fileSystems.slice(0, 10), users: users.slice(0, 10) }
 }

@@ -4,6 +4,8 @@ import type { DiskUse, FolderUse } from './disk-use.ts'
 const STEPS = [100, 97, 90]
 /** A file system is nearly full if less than this is free, and less than a tenth of it. */
 const SCARCE_BYTES = 5 * 2 ** 30
+/** The same for administrators and teachers, who need time to act. */
+const EARLY_BYTES = 50 * 2 ** 30
 
 interface Warning {
   readonly step: number
@@ -37,6 +39,21 @@ export function spaceWarning(
   if (free >= Math.min((used + free) / 10, SCARCE_BYTES)) return null
   const text = `The disk of ${place} is nearly full. Without free space, saving fails.`
   return { step: free < 2 ** 20 ? 1 : 0, text }
+}
+
+/** Returns the warning for administrators if the disk of the homes in `directory` has little free space, else null. */
+export function homesWarning(
+  { used, free }: { used: number; free: number },
+  directory: string,
+): Warning | null {
+  if (free >= Math.min((used + free) / 10, EARLY_BYTES)) return null
+  const step = free < 2 ** 22 ? 100 : free < (used + free) * 0.03 ? 97 : 90
+  const state =
+    step === 100 ? 'is full' : `has ${Math.floor(free / 2 ** 20).toLocaleString('en')} MiB left`
+  return {
+    step,
+    text: `The disk of ${directory} ${state}. On a full disk, no user can save or start a session.`,
+  }
 }
 
 function quotaWarning({ bytes, files }: FolderUse, place?: string): Warning | null {

@@ -8,10 +8,10 @@ const WAIT_MS = 2000
 const NO_QUOTA = 'true'
 
 /**
- * Returns a function that measures the directory of team folders. It uses the script for homes, so that one disk gets one name
+ * Returns a function that measures the disk of a directory. It uses the script for homes, so that one disk gets one name
  * and one size. A file system that hangs gives undefined, and gets no second request until it responds.
  */
-export function teamsDisk(directory: string): () => Promise<FolderUse | undefined> {
+export function directoryDisk(directory: string): () => Promise<FolderUse | undefined> {
   const env = { HOME: directory, PATH: '/usr/bin:/bin' }
   let running: Promise<FolderUse | undefined> | undefined
   return () => {

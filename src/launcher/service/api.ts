@@ -17,6 +17,7 @@ import { fromPluginError, PluginError } from './plugin-error.ts'
 import { OUTPUT_TYPES } from './protocol.ts'
 import type { SignIn } from './sign-in.ts'
 import { runTeamOrder, type TeamFolderDeps, teamOrder } from './team-folders.ts'
+import { type QuotaOrder, quotaOrder, type QuotaProblems } from './user-quotas.ts'
 
 /** The query for a Launcher cluster: its name, `*` for all, or nothing for the default one. */
 const clusterQuery = z.object({ cluster: z.string().optional() })
@@ -56,6 +57,7 @@ interface LauncherApiDeps extends Omit<RouteDeps, 'router'>, SignInRouteDeps {
   readonly accounts?: ServerAccounts | undefined
   readonly images?: ServerImages | undefined
   readonly teams?: TeamFolderDeps | undefined
+  readonly setQuotas?: ((order: QuotaOrder) => Promise<QuotaProblems>) | undefined
 }
 
 /** The Launcher's HTTP API. Requests about jobs name the user in a header. */
@@ -65,6 +67,7 @@ export function launcherApi({
   accounts,
   images,
   teams,
+  setQuotas,
   ...more
 }: LauncherApiDeps): Koa {
   const router = new Router()
@@ -77,6 +80,10 @@ export function launcherApi({
   jobRoutes(parts)
   router.post('/team-folders', (ctx) => {
     sendLines(ctx, runTeamOrder(teams, parseInput(teamOrder, ctx.request.body)), more.log)
+  })
+  router.put('/quotas', async (ctx) => {
+    if (setQuotas === undefined) throw new AtelierError('NOT_FOUND')
+    ctx.body = await setQuotas(parseInput(quotaOrder, ctx.request.body))
   })
 
   const app = new Koa()

@@ -35,6 +35,7 @@ import type {
 } from './launcher.ts'
 import type { OutputType } from './protocol.ts'
 import { type TeamOrder, type TeamReport, teamReport } from './team-folders.ts'
+import { type QuotaOrder, type QuotaProblems, quotaProblems } from './user-quotas.ts'
 import { accountClient } from './accounts/account-routes.ts'
 import type { ServerAccounts } from './accounts/assignment.ts'
 import type { ServerImages } from './images/image-protocol.ts'
@@ -110,6 +111,10 @@ export class LauncherClient implements Launcher, LauncherClusters {
       const message = `The account ${body.user} could not be created, because the Launcher has no program for that. Ask your administrator to restart the Launcher with launcher.account_program.`
       throw new AtelierError('ACCOUNT_REFUSED', message)
     }
+  }
+
+  async setQuotas(body: QuotaOrder): Promise<QuotaProblems> {
+    return this.#json('/quotas', quotaProblems, { method: 'PUT', body })
   }
 
   /** Streams the progress of an order for a team's folder. The order stops if the stream is closed. */

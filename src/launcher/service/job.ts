@@ -93,6 +93,9 @@ export function withAtelierPaths(spec: JobSpec, { node, installation }: AtelierP
 /** The tag of a user's helper, which serves files and needs few resources. */
 export const HELPER_TAG = 'helper'
 
+/** The tag of a short job with which users find and delete files. On this server, it also starts if the disk is full. */
+export const FULL_DISK_TAG = 'atelier-on-full-disk'
+
 /** A job to submit. The Launcher runs `exe` with `args`, without a shell. */
 export interface JobSpec extends JobChoices {
   readonly user: string

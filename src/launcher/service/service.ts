@@ -23,6 +23,7 @@ import type { PrivatePortsOptions } from './private-ports/private-ports.ts'
 import type { SignIn } from './sign-in.ts'
 import type { TeamFolderDeps } from './team-folders.ts'
 import { listenOnUnixSocket, ownDirectory } from './unix-socket.ts'
+import type { QuotaOrder, QuotaProblems } from './user-quotas.ts'
 
 /** The name of the Launcher cluster that runs jobs on this machine. */
 export const LOCAL_CLUSTER = 'Local'
@@ -43,6 +44,7 @@ type LauncherServiceOptions = {
   readonly accounts?: ServerAccounts | undefined
   readonly images?: ServerImages | undefined
   readonly teams?: TeamFolderDeps | undefined
+  readonly setQuotas?: ((order: QuotaOrder) => Promise<QuotaProblems>) | undefined
   /** Identifies the Launcher in the jobs that it submits. */
   readonly instanceId?: string | undefined
   readonly privatePorts?: PrivatePortsOptions | undefined
@@ -87,6 +89,7 @@ export class LauncherService {
       accounts,
       images,
       teams,
+      setQuotas: this.#options.setQuotas,
       log,
     }).callback()
     // Runs before the HTTP server's own listener, so that the server reads nothing from a refused connection.

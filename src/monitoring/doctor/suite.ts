@@ -55,6 +55,7 @@ import { teamFolders } from './users/team-folders.ts'
 import { accountProgram } from './users/account-program.ts'
 import { assignedAccounts } from './users/assigned-accounts.ts'
 import { pamService } from './users/pam-service.ts'
+import { quotas } from './users/quotas.ts'
 import { signIn } from './users/sign-in.ts'
 import { umask } from './users/umask.ts'
 import { user } from './users/user.ts'
@@ -99,6 +100,7 @@ export const SUITE: readonly Check[] = [
   signIn,
   homeMarker,
   home,
+  quotas,
   umask,
   jobOutput,
   teamFolders,

@@ -21,6 +21,15 @@ export function linuxName(sent: string): string {
   return `${readable || 'id'}-${checksum(sent.normalize('NFC'))}`
 }
 
+/**
+ * Returns whether two names can come from one name of a provider in different letter case. The checksum hides the rest, so
+ * use it only for names that are known to be one person's.
+ */
+export function isRespelled(name: string, earlier: string): boolean {
+  const stem = (text: string) => text.toLowerCase().replace(/-[\da-f]{6}$/, '-')
+  return stem(name) === stem(earlier)
+}
+
 /** Six digits of FNV-1a, which browsers can compute too. It need not resist attacks: each account knows its owner. */
 function checksum(text: string): string {
   const bytes = new TextEncoder().encode(text)

@@ -3,7 +3,7 @@ import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { DashboardJson } from '../../api/admin/dashboard-json.ts'
 import { useMe } from '../api/queries.ts'
-import { DiskCard } from '../disks/disk-card.tsx'
+import { DiskCards, HomesWarning } from '../disks/disk-card.tsx'
 import { GpuSection } from '../gpus/gpu-section.tsx'
 import { LoadProblem, Problem } from '../shell/load-problem.tsx'
 import { usePageHeading } from '../shell/page.tsx'
@@ -15,6 +15,7 @@ import { ClusterCharts } from './cluster-charts.tsx'
 import { clusterProblems } from './cluster-problems.ts'
 import { RunningSection } from './running-section.tsx'
 import { useDashboard, useLauncher } from './use-dashboard.ts'
+import { useMay } from './use-may.ts'
 import { UsersTable } from './users-table.tsx'
 
 /** The dashboard for administrators: the cluster now and over time. A role sees only the work of its users. */
@@ -25,10 +26,13 @@ export function AdminPage(): ReactNode {
 
 function Work(): ReactNode {
   const heading = usePageHeading('Dashboard')
+  const seesDisks = useMay()('usage')
   return (
     <>
       <AdminHead title="Dashboard" heading={heading} />
+      {seesDisks && <HomesWarning />}
       <RunningSection />
+      {seesDisks && <DiskCards />}
     </>
   )
 }
@@ -48,6 +52,7 @@ function Dashboard(): ReactNode {
           onRetry={refetch}
         />
       )}
+      <HomesWarning />
       {data === undefined && error === null && <Skeleton height={96} radius="md" aria-hidden />}
       {data !== undefined && (
         <>
@@ -56,15 +61,10 @@ function Dashboard(): ReactNode {
         </>
       )}
       <RunningSection />
-      {data !== undefined && (
-        <div className={styles['section']}>
-          <CapacitySection dashboard={data} />
-          <div className={styles['capacity']}>
-            <DiskCard of="fileSystems" />
-            <DiskCard of="users" />
-          </div>
-        </div>
-      )}
+      <div className={styles['section']}>
+        {data !== undefined && <CapacitySection dashboard={data} />}
+        <DiskCards />
+      </div>
       <GpuSection gpus={data?.gpus ?? []} />
       {data !== undefined && (
         <section aria-labelledby="users" className={styles['section']}>

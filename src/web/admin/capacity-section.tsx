@@ -6,6 +6,7 @@ import { formatBytes, formatBytesOf } from '../format/format-usage.ts'
 import { UsageBar } from '../shell/usage-bar.tsx'
 import styles from './admin.module.css'
 import { formatAmount } from './chart-shapes.ts'
+import { UserName } from '../users/user-name.tsx'
 
 /** The processors and memory in use against those of the nodes, and the users with the most memory. */
 export function CapacitySection({ dashboard }: { dashboard: DashboardJson }): ReactNode {
@@ -39,7 +40,7 @@ export function CapacitySection({ dashboard }: { dashboard: DashboardJson }): Re
           {holders.map(({ user, memoryBytes }) => (
             <li key={user}>
               <Anchor component={Link} href={`/admin?user=${encodeURIComponent(user)}`} inherit>
-                {user}
+                <UserName name={user} />
               </Anchor>
               <span className={styles['number']}>{formatBytes(memoryBytes)}</span>
             </li>

@@ -9,6 +9,7 @@ import card from '../shell/card-table.module.css'
 import { EmptyNote, RowName } from '../shell/texts.ts'
 import styles from './admin.module.css'
 import { CardTable } from '../shell/card-table.tsx'
+import { UserName } from '../users/user-name.tsx'
 
 const COLUMNS = ['User', 'Sessions', 'Jobs', 'Waiting', 'CPU', 'Memory', 'Details'] as const
 
@@ -30,7 +31,9 @@ function Rows({ users }: { users: DashboardJson['users'] }): ReactNode {
       {users.map((each) => (
         <tr role="row" key={each.user} className={card['row']}>
           <td role="cell" className={card['wide']}>
-            <RowName>{each.user}</RowName>
+            <RowName>
+              <UserName name={each.user} />
+            </RowName>
           </td>
           <FigureCell label="Sessions">{each.sessions}</FigureCell>
           <FigureCell label="Jobs">{each.jobs}</FigureCell>

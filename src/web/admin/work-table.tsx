@@ -16,6 +16,7 @@ import { StopWorkDialog } from './stop-work-dialog.tsx'
 import { useMay } from './use-may.ts'
 import { whatRuns, workName } from './work-words.ts'
 import { CardTable } from '../shell/card-table.tsx'
+import { UserName } from '../users/user-name.tsx'
 
 const COLUMNS = ['Name', 'User', 'State', 'Node', 'Started', 'CPU', 'Memory', 'Actions'] as const
 
@@ -50,7 +51,9 @@ function WorkRow({ work, now }: { work: RunningJson; now: number }): ReactNode {
           {name === null ? '' : `, ${whatRuns(work)}`}
         </FinePrint>
       </td>
-      <Cell label="User">{user}</Cell>
+      <Cell label="User">
+        <UserName name={user} />
+      </Cell>
       <Cell label="State">
         <WorkSign work={work} />
         <KeptActiveNote cause={work.keptActive} now={now} />

@@ -10,6 +10,7 @@ import card from '../shell/card-table.module.css'
 import { FinePrint } from '../shell/texts.ts'
 import styles from './audit.module.css'
 import { CardTable } from '../shell/card-table.tsx'
+import { UserName } from '../users/user-name.tsx'
 
 const COLUMNS = ['Action', 'Time', 'User', 'Client', 'Details'] as const
 const TITLES = new Map<string, string>(Object.entries(AUDIT_ACTIONS))
@@ -40,7 +41,7 @@ function AuditRow({ entry }: { entry: AuditEntry }): ReactNode {
         <time dateTime={at}>{formatExactly(at)}</time>
       </Cell>
       <Cell label="User">
-        {person === null ? <Unknown /> : visibleText(person)}
+        {person === null ? <Unknown /> : <UserName name={visibleText(person)} />}
         {actor !== null && actor !== person && <Note text={`by ${actor}`} />}
       </Cell>
       <Cell label="Client">

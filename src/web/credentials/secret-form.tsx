@@ -14,12 +14,21 @@ const VERBATIM = {
   required: true,
 }
 
+/** Returns the path of a secret in the API. `group` is null for the user's own. */
+export function secretPath(name: string, group: string | null): string {
+  return group === null
+    ? `/secrets/${name}`
+    : `/group-secrets/${name}?group=${encodeURIComponent(group)}`
+}
+
 /** Adds a secret whose name is not `taken`, or replaces the `known` one. */
 export function SecretForm({
+  group,
   known,
   taken,
   onSaved,
 }: {
+  group: string | null
   known: SecretJson | undefined
   taken: readonly string[]
   onSaved: () => Promise<void>
@@ -33,11 +42,11 @@ export function SecretForm({
     async mutationFn() {
       if (!/^\w+$/.test(name)) throw new Error('Use only letters, digits and _ in the name.')
       if (!known && taken.includes(name))
-        throw new Error(`You already have ${name}. Choose Replace beside it.`)
+        throw new Error(`${name} exists already. Choose Replace beside it.`)
       const bytes = Array.from(new TextEncoder().encode(value), (byte) =>
         String.fromCodePoint(byte),
       )
-      await api.request('PUT', `/secrets/${name}`, {
+      await api.request('PUT', secretPath(name, group), {
         body: { valueBase64: btoa(bytes.join('')), isFile, isAutomatic },
       })
     },

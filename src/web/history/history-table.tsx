@@ -13,6 +13,7 @@ import card from '../shell/card-table.module.css'
 import { FinePrint, RowName } from '../shell/texts.ts'
 import styles from './history.module.css'
 import { CardTable } from '../shell/card-table.tsx'
+import { UserName } from '../users/user-name.tsx'
 
 const OWN_COLUMNS = [
   'Name',
@@ -65,7 +66,11 @@ function HistoryRow({
       <td role="cell" className={`${card['wide']} ${styles['what']}`}>
         <What entry={entry} isOwn={!everybody} />
       </td>
-      {everybody && <Cell label="User">{user}</Cell>}
+      {everybody && (
+        <Cell label="User">
+          <UserName name={user} />
+        </Cell>
+      )}
       <Cell label="Ended" className={styles['number']}>
         <time dateTime={endedAt} title={formatExactly(endedAt)}>
           {formatMoment(Date.parse(endedAt), now)}

@@ -17,6 +17,7 @@ import { Hint } from '../shell/texts.ts'
 import styles from './nodes.module.css'
 import { useNodeSessions } from './use-nodes.ts'
 import { CardTable } from '../shell/card-table.tsx'
+import { UserName } from '../users/user-name.tsx'
 
 export function NodeSessions({ name, now }: { name: string; now: number }): ReactNode {
   const { data, error, refetch } = useNodeSessions(name)
@@ -69,7 +70,9 @@ function SessionRow({
   const { user, name: called, ide, state, createdAt, cpuPercent } = session
   return (
     <tr role="row" className={`${card['row']} ${styles['session']}`}>
-      <Cell label="User">{user}</Cell>
+      <Cell label="User">
+        <UserName name={user} />
+      </Cell>
       <Cell label="Session">{called ?? <Hint component="span">unnamed</Hint>}</Cell>
       <Cell label="IDE">{ideTitle({ ide })}</Cell>
       <Cell label="State">

@@ -1,7 +1,8 @@
 import { Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import type { MailJson } from '../../api/mail/mail.ts'
-import { WARNING_KINDS, type WarningKind } from '../../deliveries/mail/mail.ts'
+import { SENT_IN_PART, WARNING_KINDS, type WarningKind } from '../../deliveries/mail/mail.ts'
+import { useMay } from '../admin/use-may.ts'
 import { useChange, useRead } from '../api/use-read.ts'
 import { formatExactly } from '../format/format-moment.ts'
 import { LoadProblem } from '../shell/load-problem.tsx'
@@ -21,6 +22,7 @@ const CHOICES: Readonly<Record<WarningKind, { label: string; description: string
     label: 'Lapsed connections',
     description: 'If you must connect to a service again.',
   },
+  disks: { label: 'Full disks', description: 'Before the disk of the home directories is full.' },
 }
 
 const STATES = { waiting: 'Waiting', delivered: 'Sent', failed: 'Not sent' } as const
@@ -33,6 +35,7 @@ export function MailSection(): ReactNode {
       .request('PATCH', '/mail', { body: { muted } })
       .catch((problem: Error) => showProblem('Your choice could not be saved', problem)),
   )
+  const may = useMay()
   const muted = change.isPending ? change.variables : (data?.muted ?? [])
   return (
     <Section title="Mail">
@@ -48,7 +51,7 @@ export function MailSection(): ReactNode {
               ? 'Atelier knows no address for you. Ask your administrator.'
               : `Atelier writes to ${data.address} about:`}
           </Hint>
-          {WARNING_KINDS.map((kind) => (
+          {WARNING_KINDS.filter((kind) => kind !== 'disks' || may('usage')).map((kind) => (
             <SwitchSetting
               key={kind}
               {...CHOICES[kind]}
@@ -76,7 +79,9 @@ function LastMails({ mails }: { mails: MailJson['items'] }): ReactNode {
         <Text key={id} size="sm" mt="xs">
           <b>{subject}</b>
           <br />
-          {formatExactly(createdAt)}, to {reader ?? 'you'}: {STATES[state]}. {problem}
+          {formatExactly(createdAt)}, to {reader ?? 'you'}:{' '}
+          {problem?.startsWith(SENT_IN_PART) ? '' : `${STATES[state]}. `}
+          {problem}
         </Text>
       ))}
     </details>

@@ -14,6 +14,7 @@ import type { TeamJson } from '../../api/teams/team-json.ts'
 import { TEAM_ROLES } from '../../teams/team.ts'
 import { SmallButton } from '../shell/buttons.tsx'
 import { UnchangedEntries } from './unchanged-entries.tsx'
+import { UserName } from '../users/user-name.tsx'
 
 /** A request below /teams. */
 export interface TeamChange {
@@ -46,7 +47,9 @@ export function TeamMembers(props: {
         <Text fw={600}>{team.path}</Text>
         {team.members.map(({ name, role, isAbsent }) => (
           <Group key={name} gap="xs" wrap="nowrap">
-            <Text flex={1}>{isAbsent ? `${name} (gone, has no access)` : name}</Text>
+            <Text flex={1}>
+              {isAbsent ? `${name} (gone, has no access)` : <UserName name={name} />}
+            </Text>
             <NativeSelect
               aria-label={`Role of ${name}`}
               data={TEAM_ROLES}

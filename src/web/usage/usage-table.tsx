@@ -9,6 +9,7 @@ import { sortedBy } from '../list/sort.ts'
 import { Cell } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
 import { detailsFilter, formatMonth, usageQuery, type UsageFilter } from './usage-filter.ts'
+import { UserName } from '../users/user-name.tsx'
 import styles from './usage.module.css'
 import { CardTable } from '../shell/card-table.tsx'
 
@@ -92,7 +93,13 @@ export function UsageTable({
                     fw={600}
                     inherit
                   >
-                    {by === 'month' ? formatMonth(row.name) : row.name}
+                    {by === 'month' ? (
+                      formatMonth(row.name)
+                    ) : by === 'user' ? (
+                      <UserName name={row.name} />
+                    ) : (
+                      row.name
+                    )}
                   </Anchor>
                 )}
               </td>

@@ -114,8 +114,7 @@ export function listedUsers(
   readonly columns?: readonly string[]
 } {
   try {
-    const known = users.map(({ name }) => name)
-    const { names, unknown, summary } = readNameList(file.bytes, known, file.column)
+    const { names, unknown, summary } = readNameList(file.bytes, users, file.column)
     const others = `${unknown.slice(0, 10).join(', ')}${unknown.length > 10 ? ', …' : ''}`
     const rest = unknown.length > 0 ? ` Not found: ${others}` : ''
     const note = `${file.name}: ${summary}${rest}`

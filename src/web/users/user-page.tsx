@@ -125,6 +125,8 @@ function Actions({ user }: { user: UserDetailsJson }): ReactNode {
 function Facts({ user }: { user: UserDetailsJson }): ReactNode {
   const { lock, signedInAt, confirmedAt, accessEndsAt } = user
   const facts = {
+    Name: user.realName,
+    Address: user.email,
     'The user reads': user.access === 'former' ? null : user.refusal,
     Warning: user.warning,
     Locked: lock && `${formatExactly(lock.at)} by ${lock.by}`,

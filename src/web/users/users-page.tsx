@@ -196,7 +196,8 @@ function UserTable({
                 <Anchor component={Link} href={userAddress(user.name)} fw={600}>
                   {user.name}
                 </Anchor>{' '}
-                {user.realName}
+                <bdi>{user.realName}</bdi>
+                {user.email && <Hint>{user.email}</Hint>}
                 <Hint lineClamp={2}>
                   {user.groups?.filter((group) => group !== user.name).join(', ')}
                 </Hint>

@@ -34,7 +34,7 @@ interface MailDeps {
 export function wireMail(
   { live, database, log }: OpenedNode,
   { work, homes, maintenance, users, audit, hint }: MailDeps,
-): Subject & { readonly delaySeconds: () => number } {
+): Subject & { readonly outbox: Outbox; readonly delaySeconds: () => number } {
   const store = new PostgresMailStore({ database })
   const outbox = new Outbox({ store, live, deliver: () => hint('deliver-mail') })
   let delaySeconds = 0
@@ -72,6 +72,7 @@ export function wireMail(
     log,
   })
   return {
+    outbox,
     delaySeconds: () => delaySeconds,
     routes: (api) => mailRoutes(api, { store, live }),
     tasks: [

@@ -25,6 +25,7 @@ import { OpenIdSignOut } from '../../auth/openid/openid-sign-out.ts'
 import { RenewClaims } from '../../auth/openid/renew-claims.ts'
 import { ProviderUsers } from '../../auth/openid/users.ts'
 import { PageKeys } from '../../auth/page-keys.ts'
+import { noteRoleWork } from '../../auth/roles/role-work.ts'
 import { Roles } from '../../auth/roles/roles.ts'
 import { SamlSignIn } from '../../auth/saml/saml-sign-in.ts'
 import { verifyInThread } from '../../auth/saml/verify-in-thread.ts'
@@ -42,6 +43,7 @@ import { PostgresAcceptedTerms } from '../../database/stores/auth/accepted-terms
 import { PostgresOpenIdSignIns } from '../../database/stores/auth/openid-sign-ins.ts'
 import { PostgresOpenIdUsers } from '../../database/stores/auth/openid-users.ts'
 import { PostgresProviderStore } from '../../database/stores/auth/provider-store.ts'
+import { roleWorkStore } from '../../database/stores/auth/role-work.ts'
 import { PostgresSamlRequests } from '../../database/stores/auth/saml-requests.ts'
 import { SignInLinks } from '../../database/stores/auth/sign-in-links.ts'
 import { PostgresSignInMethod } from '../../database/stores/auth/sign-in-method.ts'
@@ -177,6 +179,7 @@ export function wireSignIn(opened: OpenedNode, deps: SignInDeps) {
     tasks: [
       new EndSignIns({ signIns }),
       accounts,
+      identity.noteRoleWork,
       ...(config.auth.method === 'openid' ? [renewClaims] : []),
       ...(assigned ? [assigned] : []),
     ],
@@ -241,6 +244,7 @@ function identifyUsers(opened: OpenedNode, deps: SignInDeps) {
     store: new PostgresSignOuts({ database }),
     onSignedOut: ({ user }) => signIns.closeSignedOut(user),
   })
+  const roleWork = roleWorkStore(database)
   const cookie = new SignInCookie({ clusterKey })
   const signIns: SignIns = new SignIns({
     cookie,
@@ -265,7 +269,8 @@ function identifyUsers(opened: OpenedNode, deps: SignInDeps) {
     signOuts,
     cookie,
     lifetimes,
-    roles: new Roles({ live, accounts: cache, users }),
+    roles: new Roles({ live, accounts: cache, users, work: roleWork }),
+    noteRoleWork: noteRoleWork({ live, accounts: cache, store: roleWork }),
     readUsers: () =>
       followMethod({
         store: new PostgresSignInMethod({ database }),

@@ -1,5 +1,6 @@
 import type { Api } from '../../api/api.ts'
 import { type PersonalDataDeps, personalDataRoutes } from '../../api/users/personal-data.ts'
+import { realNameRoutes } from '../../api/users/real-names.ts'
 import { sessionLogRoutes } from '../../api/users/session-log.ts'
 import { userChangeRoutes } from '../../api/users/user-changes.ts'
 import { userRoutes } from '../../api/users/users.ts'
@@ -89,6 +90,7 @@ export function wireUsers({ live, database, clusterKey }: OpenedNode, deps: User
     personalData,
     routes(api: Api) {
       userRoutes(api, routeParts)
+      realNameRoutes(api, { claims })
       sessionLogRoutes(api, { sessions })
       userChangeRoutes(api, routeParts, teams)
       personalDataRoutes(api, routeParts, teams)

@@ -60,7 +60,7 @@ function library(events: AuditEvent[]): Koa {
       'admin',
       { ...common, id: `${method}Book`, method, path: '/books/{id}' },
       async (request) => {
-        await amongAll(request, async () => ({ user: request.params.id }))
+        await amongAll(request, async () => ({ id: request.params.id, user: request.params.id }))
         return done()
       },
     )

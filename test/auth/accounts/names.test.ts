@@ -3,6 +3,7 @@ import t from 'tap'
 import { proxiedUser } from '../../../src/auth/clients.ts'
 import { parseIdentity } from '../../../src/auth/openid/identity.ts'
 import { readNameList } from '../../../src/auth/users/name-list.ts'
+import { type User, userFor } from '../../../src/auth/users/user.ts'
 import { LINUX_NAME, linuxName } from '../../../src/system/accounts/linux-name.ts'
 import { sectionOf } from '../../fixtures/clients/follow-page.ts'
 import { fc } from '../../fixtures/properties.ts'
@@ -45,6 +46,29 @@ t.test('a proxy may send a name in UTF-8 or Latin-1', async (t) => {
 
 t.test("a list of users may have the provider's names", async (t) => {
   const sent = ['20260101', "o'brien"]
-  const { names } = readNameList(Buffer.from(sent.join('\n')), ['obrien', ...sent.map(linuxName)])
+  const { names } = readNameList(
+    Buffer.from(sent.join('\n')),
+    ['obrien', ...sent.map(linuxName)].map((name) => ({ name })),
+  )
   t.strictSame([...names], sent.map(linuxName))
+})
+
+t.test(
+  'a person keeps the account if the provider changes the letter case of the name',
+  async (t) => {
+    for (const earlier of ['Anna.Berg@Uni.example.com', 'ABerg']) {
+      const user = { name: linuxName(earlier), alias: null, lock: null } as User
+      t.strictSame(userFor(linuxName(earlier.toLowerCase()), [user]), { name: user.name })
+      t.match(userFor(linuxName('anna.lind@uni.example.com'), [user]), { refusal: /now calls you/ })
+    }
+  },
+)
+
+t.test('the name of a person is kept, unless it could change the text around it', async (t) => {
+  const rules = { user: 'sub', domains: [], groups: [], trustsPlainNames: false }
+  const nameIn = (claims: object) => parseIdentity({ sub: 'li', ...claims }, rules).realName
+  t.equal(nameIn({ name: '李 Wei', given_name: 'Li' }), '李 Wei')
+  t.equal(nameIn({ given_name: 'Li', family_name: 'Wei' }), 'Li Wei')
+  for (const name of ['a\nb', 'a\u202Eb', 'a'.repeat(201), 7, ' '])
+    t.equal(nameIn({ name }), undefined)
 })

@@ -28,7 +28,11 @@ function siteOf(known: readonly string[]) {
     uidOf: () => 2000,
   }
   const configure = (roles: RoleTables) => (live.config = { ...standard, roles })
-  return { roles: new Roles({ live, accounts, users }), accounts, configure }
+  return {
+    roles: new Roles({ live, accounts, users, work: { list: async () => [] } }),
+    accounts,
+    configure,
+  }
 }
 
 const role = fc.record({

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { LIST_BYTES, readNameList } from '../../../src/auth/users/name-list.ts'
 
-const KNOWN = ['ada', 'bob', 'zoë', 'teacher', 'Kim', 'kim']
+const KNOWN = ['ada', 'bob', 'zoë', 'teacher', 'Kim', 'kim'].map((name) => ({ name }))
 function read(file: string | Buffer, column?: string) {
   const { names, unknown } = readNameList(Buffer.from(file), KNOWN, column)
   return [[...names], unknown]
@@ -67,4 +67,32 @@ t.test('quotes and commas neither drop nor shift a row', async (t) => {
   t.throws(() => read('user,name\nada,"A\nbob,B"'), /spans several lines/)
   t.throws(() => read('name,user\nSmith, bob,ada'), /more columns/)
   t.throws(() => read('name,user,tutor\nada,teacher'), /fewer/)
+})
+
+const CLASS = [
+  { name: 'ab777', email: 'ABerg@uni.example.com' },
+  { name: 'id-20270101', email: 'new.address@uni.example.com' },
+  { name: 'aberg', email: 'anna.berg@uni.example.com' },
+  { name: 'wei' },
+]
+const select = (text: string, known = CLASS) => [...readNameList(Buffer.from(text), known).names]
+
+t.test("Moodle's list selects users by their stored addresses", async (t) => {
+  const list = `"First name","Last name","Email address",Groups
+Alex,Berg,aberg@uni.example.com,
+Li,Wei,new.address@uni.example.com,`
+  t.strictSame(select(list), ['ab777', 'id-20270101'])
+  t.strictSame(select('aberg@uni.example.com', CLASS.slice(1)), [], 'aberg has another address')
+  t.strictSame(select('wei@uni.example.com'), ['wei'], 'wei has none')
+  const twice = [...CLASS, { name: 'twin', email: 'aberg@uni.example.com' }]
+  t.throws(() => select(list, twice), /ab777 and twin have the address/)
+})
+
+t.test("Canvas's gradebook needs no choice of a column", async (t) => {
+  const gradebook = `Student,ID,SIS User ID,SIS Login ID,Section,Week 1 (301)
+    Points Possible,,,,,10.00
+"Berg, Alex",11,900011,ab777,STAT 201,9.00
+"Wei, Li",12,900012,20270101,STAT 201,
+"Student, Test",13,,3f9a1c0d2e,STAT 201,`
+  t.strictSame(select(gradebook), ['ab777', 'id-20270101'])
 })

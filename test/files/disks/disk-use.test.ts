@@ -10,7 +10,7 @@ import {
   parseDiskUse,
 } from '../../../src/files/disks/disk-use.ts'
 import { diskWarning, teamWarnings } from '../../../src/files/disks/disk-warnings.ts'
-import { teamsDisk, teamsRow } from '../../../src/files/disks/teams-disk.ts'
+import { directoryDisk, teamsRow } from '../../../src/files/disks/teams-disk.ts'
 import { until } from '../../fixtures/until.ts'
 
 const GIB = 2 ** 30
@@ -62,6 +62,7 @@ t.test('users are warned near a quota, and if little space is left', async (t) =
 
 t.test('the dashboard lists each file system once, and only users with a quota', async (t) => {
   const reading = (name: string, free: number, used?: number) => ({
+    user: `${name}${free}`,
     fileSystem: { name, used: 100 - free, free },
     bytes: used === undefined ? null : { used, limit: null },
     files: null,
@@ -136,7 +137,7 @@ t.test('each full disk or quota of teams has one warning', async (t) => {
 
 t.test('team folders on the disk of the homes share their row of the dashboard', async (t) => {
   const home = t.testdir({ teams: {} })
-  const measured = await until(teamsDisk(join(home, 'teams')))
+  const measured = await until(directoryDisk(join(home, 'teams')))
   t.equal(teamsRow('/teams', measured).replaces, parseDiskUse(runScript(home))?.fileSystem.name)
   t.strictSame(
     teamsRow('/teams', { ...measured, bytes: { used: 1, limit: 3 } }),

@@ -164,6 +164,26 @@ await t.test('a notebook has the packages, and the lecturer sees the students', 
   t.equal(await kernel.run(code), 'hello\nweek one\n')
   const { body } = await lecturer.request<{ items: object[] }>('GET', '/api/v1/users')
   t.equal(body.items.length, 30)
+  t.has(body.items.at(-1), {
+    name: 'obrien',
+    realName: 'First Last',
+    email: 'student27@example.com',
+  })
+  const names = await lecturer.request<{ items: object[] }>('GET', '/api/v1/real-names')
+  t.equal(names.body.items.length, 30)
+  t.strictSame((await student.request('GET', '/api/v1/real-names')).body, { items: [] })
+})
+
+await t.test('Postgres starts again after a full disk has shut it down', async (t) => {
+  const onFirst = strictRun(first)
+  const logical = '/var/lib/postgresql/*/main/pg_logical'
+  // Each checkpoint writes a file there.
+  await onFirst(`cd ${logical} && cp -a . /tmp/logical && mount -t tmpfs -o size=8k full "$PWD" && cd "$PWD" &&
+    cp -a /tmp/logical/. . && ! cat /dev/zero > filler && ! runuser -u postgres -- psql -c checkpoint`)
+  await until(async () => (await onFirst("systemctl show -P NRestarts 'postgresql@*'")) !== '0')
+  await onFirst(`umount -l ${logical}`)
+  await until(async () => (await lecturer.request('GET', '/api/v1/users')).status === 200)
+  t.pass('without a step of an administrator')
 })
 
 await t.test(
@@ -194,7 +214,7 @@ await t.test(
 await t.test('at the end of the term the accounts go, and the homes stay', async (t) => {
   await realm.leave('20260101', 'stat201')
   await t.rejects(arrive('20260101'), /Only members/, 'a student has left earlier')
-  await follow(6)
+  await follow(7)
   await t.rejects(arrive('obrien'), /locked/)
   await until(async () => {
     const { body } = await lecturer.request<{ items: { counts: { sessions: number } }[] }>(
@@ -204,7 +224,7 @@ await t.test('at the end of the term the accounts go, and the homes stay', async
     return body.items.every(({ counts }) => counts.sessions === 0)
   })
   for (const name of STUDENTS) await realm.leave(name, 'stat201')
-  await follow(7)
+  await follow(8)
   await until(() => [spare, second].every((each) => accountsOn(each).length === 1))
   t.equal(homes().length, 31)
   await t.rejects(arrive('obrien'), /Only members/)

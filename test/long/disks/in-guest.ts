@@ -3,6 +3,8 @@ import { spawnSync } from 'node:child_process'
 import t from 'tap'
 import { diskScript, parseDiskUse } from '../../../src/files/disks/disk-use.ts'
 import { diskWarning } from '../../../src/files/disks/disk-warnings.ts'
+import { enforcesQuotas, setDiskQuotas } from '../../../src/system/linux/disk-quota.ts'
+import { blocksOf, pageNamed } from '../../docs/fixtures/pages.ts'
 import { until } from '../../fixtures/until.ts'
 
 const KIB = 1024
@@ -93,4 +95,40 @@ await t.test('a project quota counts as the quota of its home', async (t) => {
     // NFS rounds to its large blocks.
     t.match(diskWarning(use)?.text, /^You use 9[1-4] % of your disk quota/)
   }
+})
+
+await t.test(
+  'Atelier sets the quota that setquota sets, and keeps the limit of files',
+  async (t) => {
+    const [mine, twin] = [4003, 4004]
+    const limitsOf = (uid: number) => run(`quota -wpv -u ${uid} -f ${LOCAL} | tail -n 1`)
+    run(`setquota -u ${mine} 100 200 50 60 ${LOCAL}; setquota -u ${twin} 0 2048 50 60 ${LOCAL}`)
+    const quota = { uid: mine, home: `${LOCAL}/new`, mib: 2 }
+    const problems = await setDiskQuotas([
+      quota,
+      { ...quota, home: REMOTE },
+      { ...quota, home: '/mnt/local' },
+    ])
+    t.equal(problems[0], null, 'the home need not exist yet')
+    for (const problem of problems.slice(1)) t.match(problem, 'enforces no quotas')
+    t.match(limitsOf(mine), ' 2048 ')
+    t.equal(limitsOf(mine), limitsOf(twin))
+    run(`install -d -o ${mine} ${quota.home}`)
+    t.match(write(mine, 'new/file', 3000), 'quota exceeded')
+    await setDiskQuotas([{ ...quota, mib: 0 }])
+    t.notMatch(write(mine, 'new/file', 3000), 'quota exceeded', '0 lifts it')
+  },
+)
+
+await t.test('the manual turns quotas on for a mounted disk', async (t) => {
+  const disk = '/mnt/plain'
+  run(`set -e; truncate -s 50M /mnt/plain.img; mkfs.ext4 -q /mnt/plain.img; mkdir ${disk}
+    echo /mnt/plain.img ${disk} ext4 loop 0 0 > /etc/fstab; mount ${disk}; install -d -o ${ANN} ${disk}/ann`)
+  t.notOk(enforcesQuotas(disk))
+  run("sed -i 's/loop/loop,usrquota/' /etc/fstab")
+  const block = blocksOf(pageNamed('homes.md')).find(({ text }) => text.includes('quotacheck'))
+  run(`set -e; DISK=${disk}\n${block?.text.replaceAll(/^(apt-get|DISK=|atelier).*/gm, '')}`)
+  t.ok(enforcesQuotas(disk))
+  await setDiskQuotas([{ uid: ANN, home: `${disk}/ann`, mib: 1 }])
+  t.match(run(`dd if=/dev/zero of=${disk}/ann/file bs=1M count=2`, ANN), 'quota exceeded')
 })

@@ -15,7 +15,11 @@ export function jobListStatement(query: JobListQuery): Statement {
     value === undefined ? [] : [`${column} = ${place(value)}`]
   const conditions = [
     ...equal('user_name', query.user),
-    ...(query.users === undefined ? [] : [`user_name = any(${place(query.users)})`]),
+    ...(query.users === undefined
+      ? []
+      : [
+          `(user_name = any(${place(query.users)})${query.kept?.length ? ` or id = any(${place(query.kept)})` : ''})`,
+        ]),
     ...equal('cluster', query.cluster),
     ...equal('node', query.node),
     ...equal('schedule', query.schedule),

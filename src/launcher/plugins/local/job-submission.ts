@@ -1,4 +1,3 @@
-import { join } from 'node:path'
 import { customAlphabet } from 'nanoid'
 import { errorMessage } from '../../../errors.ts'
 import type { Log } from '../../../log.ts'
@@ -11,7 +10,7 @@ import type { JobCgroups } from './job-cgroups.ts'
 import { jobCommand, jobEnvironment } from './job-command.ts'
 import { submittedProgram } from '../kit/submitted-program.ts'
 import { type Enforcement, JobDirectory } from './job-directory.ts'
-import type { PrivateDirectories } from './job-files.ts'
+import type { JobPlace, JobPlaces } from './job-places.ts'
 import {
   type JobRecord,
   type Limits,
@@ -50,8 +49,8 @@ export interface JobStartDeps {
 }
 
 interface JobSubmissionDeps extends JobStartDeps {
-  readonly directories: PrivateDirectories
-  readonly add: (directory: JobDirectory, record: JobRecord) => LocalJob
+  readonly places: JobPlaces
+  readonly add: (place: JobPlace, record: JobRecord) => LocalJob
   readonly forget: (id: string) => void
 }
 
@@ -65,7 +64,7 @@ export class JobSubmission {
 
   /** Starts a job. If that fails, it removes everything and throws a PluginError with a message for the user. */
   async submit(submitted: SubmittedJob): Promise<LocalJob> {
-    const { scratchPath, ownUid, accounts, directories, tracking, unit, gpus, images } = this.#deps
+    const { ownUid, accounts, places, tracking, unit, gpus, images } = this.#deps
     const account = await accounts.find(submitted.user)
     const { container } = submitted
     refuseUnsupported({ ...submitted, container: images ? undefined : container })
@@ -76,12 +75,14 @@ export class JobSubmission {
     await gpus?.checkCards(resourceLimits)
     const chosen = gpus?.choose(resourceLimits) ?? []
     const id = newId()
+    const place = places.choose(submitted.tags)
+    const { directories } = place
     const record = { ...newRecord(id, submitted, account), ...(image && { image: image.name }) }
     const owner = ownUid === 0 ? account : null
     const score = oomScore(submitted.tags)
     const command = (enforcement: Enforcement) =>
       jobCommand({
-        directory: join(scratchPath, id),
+        directory: place.directoryOf(id).path,
         account,
         become: owner !== null,
         login: this.#deps.sessions.login,
@@ -106,7 +107,7 @@ export class JobSubmission {
     let directory: JobDirectory | undefined
     try {
       directories.create(id, owner && { ...owner, serverGid: accounts.serverGid })
-      directory = JobDirectory.create(scratchPath, record, owner)
+      directory = JobDirectory.create(place.path, record, owner)
       directory.provideInput(submitted.stdin, owner)
       directory.join(unit?.folders() ?? [], unit?.stoppingFile)
       const enforcement = this.#enforce(id, limits)
@@ -116,23 +117,23 @@ export class JobSubmission {
       const statusMessage = unenforcedMessage(enforcement.remaining)
       const { runtimeConfig, ...start } = command(enforcement)
       if (runtimeConfig) directory.configureRuntime(runtimeConfig)
-      const job = this.#deps.add(directory, { ...record, statusMessage })
+      const job = this.#deps.add(place, { ...record, statusMessage })
       await job.start(start)
       return job
     } catch (error) {
-      await this.#undo(id, directory)
+      await this.#undo(id, place, directory)
       if (error instanceof PluginError) throw error
       throw new PluginError(PLUGIN_ERROR.unknown, errorMessage(error), { cause: error })
     }
   }
 
-  async #undo(id: string, directory: JobDirectory | undefined): Promise<void> {
-    const { cgroups, tracking, directories, forget } = this.#deps
+  async #undo(id: string, place: JobPlace, directory: JobDirectory | undefined): Promise<void> {
+    const { cgroups, tracking, forget } = this.#deps
     forget(id)
     cgroups.remove(directory?.readCgroups() ?? [])
     tracking.remove(directory?.readTracking())
     directory?.remove()
-    await directories.remove(id)
+    await place.directories.remove(id)
   }
 
   /**

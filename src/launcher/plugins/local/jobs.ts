@@ -1,11 +1,10 @@
-import { chmodSync, mkdirSync, readdirSync } from 'node:fs'
+import { chmodSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { PrivateDirectories } from './job-files.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import { type JobStartDeps, JobSubmission } from './job-submission.ts'
 import type { PamSessions } from './pam-sessions.ts'
 import { JobConfinement } from './tracking-cgroups.ts'
-import { JobDirectory } from './job-directory.ts'
+import { type JobPlace, JobPlaces } from './job-places.ts'
 import {
   hasExpired,
   type JobRecord,
@@ -27,8 +26,8 @@ const CHECKS_PER_ROUND = 50
 const MAX_ROUNDS = 8
 /** The time between two searches for expired jobs and leftovers, in ms. */
 const EXPIRE_EVERY = 60_000
-
-const JOB_ID = /^[0-9a-z]{12}$/
+/** How long ended jobs are kept in memory, in ms. */
+const KEPT_IN_MEMORY = 60_000
 
 interface LocalJobsDeps extends JobStartDeps {
   readonly expiryMs: number
@@ -41,7 +40,8 @@ export class LocalJobs {
   #expiryMs: number
   readonly #jobs = new Map<string, LocalJob>()
   readonly #listeners = new Set<(job: LocalJob) => void>()
-  readonly #private: PrivateDirectories
+  readonly #places: JobPlaces
+  readonly #placeOf = new WeakMap<LocalJob, JobPlace>()
   readonly #lock: ScratchLock
   readonly #bootId = bootId()
   readonly #table = new ProcessTable()
@@ -58,14 +58,14 @@ export class LocalJobs {
     this.#deps = options
     this.#expiryMs = options.expiryMs
     const root = join(options.scratchPath, 'run')
-    this.#private = new PrivateDirectories({ root })
+    this.#places = new JobPlaces(options)
     const { tracking, log } = options
     this.#orphans = new Orphans({ root, tracking, liveJobIds: () => this.#liveJobIds(), log })
     this.#lock = new ScratchLock({ directory: options.scratchPath })
     this.#submission = new JobSubmission({
       ...options,
-      directories: this.#private,
-      add: (directory, record) => this.#add(directory, record),
+      places: this.#places,
+      add: (place, record) => this.#add(place, record),
       forget: (id) => this.#jobs.delete(id),
     })
   }
@@ -77,17 +77,19 @@ export class LocalJobs {
     // Accounts must be able to reach their private directories, even if another process created this one.
     if (this.#deps.ownUid === 0) chmodSync(this.#deps.scratchPath, 0o711)
     await this.#lock.take()
-    this.#private.prepare()
-    const stored = this.#storedIds()
+    const places = this.#places.existing()
+    for (const { directories } of places) directories.prepare()
+    const stored = new Map(places.flatMap((place) => place.storedIds().map((id) => [id, place])))
     await this.#deps.gpus?.start(() => this.#liveJobIds())
-    const loaded = stored.flatMap((id) => this.#load(id) ?? [])
+    const loaded = [...stored].flatMap(([id, place]) => this.#load(id, place) ?? [])
     loaded.sort((a, b) => a.record.submissionTime.localeCompare(b.record.submissionTime))
-    for (const { directory, record } of loaded) this.#add(directory, record)
+    for (const { place, record } of loaded) this.#add(place, record)
     await Promise.all(this.list().map((job) => this.#recover(job)))
-    const stale = this.#private
-      .list()
-      .filter((id) => !stored.includes(id) || this.#jobs.get(id)?.hasEnded)
-    await Promise.all(stale.map((id) => this.#clear(id)))
+    for (const place of places) {
+      const isStale = (id: string) => !stored.has(id) || this.#jobs.get(id)?.hasEnded
+      const stale = place.directories.list().filter(isStale)
+      await Promise.all(stale.map((id) => this.#clear(id, place)))
+    }
     this.#knowsAll = true
     if (made !== undefined && this.#orphans.exist()) {
       // The disk may not be mounted. Then all records are missing, and these processes are no orphans.
@@ -108,9 +110,9 @@ export class LocalJobs {
   }
 
   // A directory that belongs to an account may resist removal. This must not stop the recovery of other jobs.
-  async #clear(id: string): Promise<void> {
+  async #clear(id: string, place: JobPlace): Promise<void> {
     try {
-      await this.#private.remove(id)
+      await place.directories.remove(id)
     } catch (error) {
       this.#deps.log.warn({ err: error, job: id }, 'Cannot clean up after a job')
     }
@@ -170,7 +172,7 @@ export class LocalJobs {
   }
 
   socket(id: string): string {
-    return this.#private.socket(id)
+    return this.#place(this.#jobs.get(id)).directories.socket(id)
   }
 
   /** Starts a job. If that fails, it removes everything and throws a PluginError with a message for the user. */
@@ -178,7 +180,12 @@ export class LocalJobs {
     return this.#submission.submit(submitted)
   }
 
-  #add(directory: JobDirectory, record: JobRecord): LocalJob {
+  #place(job: LocalJob | undefined): JobPlace {
+    return (job && this.#placeOf.get(job)) ?? this.#places.onDisk
+  }
+
+  #add(place: JobPlace, record: JobRecord): LocalJob {
+    const directory = place.directoryOf(record.id)
     const job = new LocalJob({
       directory,
       record,
@@ -194,27 +201,19 @@ export class LocalJobs {
       onChange: (changed) => this.#listeners.forEach((listener) => listener(changed)),
       cleanUp: async () => {
         await this.#deps.sessions.close(directory.path)
-        await this.#private.remove(record.id)
+        await place.directories.remove(record.id)
       },
     })
     this.#jobs.set(record.id, job)
+    this.#placeOf.set(job, place)
     return job
   }
 
-  /** Returns the ids on disk, and removes incomplete directories. */
-  #storedIds(): string[] {
-    const names = readdirSync(this.#deps.scratchPath)
-    for (const name of names.filter((each) => each.startsWith('.'))) {
-      new JobDirectory(join(this.#deps.scratchPath, name)).remove()
-    }
-    return names.filter((name) => JOB_ID.test(name))
-  }
-
-  #load(id: string): { directory: JobDirectory; record: JobRecord } | undefined {
-    const directory = new JobDirectory(join(this.#deps.scratchPath, id))
+  #load(id: string, place: JobPlace): { place: JobPlace; record: JobRecord } | undefined {
+    const directory = place.directoryOf(id)
     try {
       this.#deps.gpus?.hold(id, directory.readAssignment())
-      return { directory, record: directory.load() }
+      return { place, record: directory.load() }
     } catch (error) {
       // Left in place, because its processes are unknown.
       this.#unreadable.add(id)
@@ -230,7 +229,7 @@ export class LocalJobs {
       // Removes the job as if it had never been submitted, so that a repeated submission with the same key starts it.
       this.#jobs.delete(id)
       job.withdraw()
-      await this.#private.remove(id)
+      await this.#place(job).directories.remove(id)
       this.#deps.log.info({ job: id }, 'Discarded a job that had not started')
     } catch (error) {
       this.#deps.log.error({ err: error, job: id }, 'Cannot recover a job')
@@ -244,7 +243,8 @@ export class LocalJobs {
 
   #expire(): void {
     for (const [id, job] of this.#jobs) {
-      if (!hasExpired(job.record, this.#expiryMs)) continue
+      const isOnDisk = this.#place(job) === this.#places.onDisk
+      if (!hasExpired(job.record, isOnDisk ? this.#expiryMs : KEPT_IN_MEMORY)) continue
       job.remove()
       this.#jobs.delete(id)
     }

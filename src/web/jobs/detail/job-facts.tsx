@@ -14,6 +14,7 @@ import { exitWords } from './exit-words.ts'
 import { formatCommandLine, usedWords } from './job-facts-words.ts'
 import { WebhookState } from './webhook-state.tsx'
 import styles from './job.module.css'
+import { UserName } from '../../users/user-name.tsx'
 
 /** The few facts that stand above the output. */
 export function JobSummary({ job }: { job: JobView }): ReactNode {
@@ -26,7 +27,9 @@ export function JobSummary({ job }: { job: JobView }): ReactNode {
       </Fact>
       <Fact term="Usage">{usedWords(job)}</Fact>
       <Fact term="Where">{whereOf(job)}</Fact>
-      <Fact term="Owner">{me === undefined || job.user === me ? null : job.user}</Fact>
+      <Fact term="Owner">
+        {me === undefined || job.user === me ? null : <UserName name={job.user} />}
+      </Fact>
     </dl>
   )
 }

@@ -33,16 +33,17 @@ export const USERS: PersonalTable = {
 
 const FORGET_CLAIMS = `
   update atelier.openid_users
-  set groups = '{}', uid = null, gid = null, home = null, email = null, written_at = now()
+  set groups = '{}', uid = null, gid = null, home = null, email = null, real_name = null, written_at = now()
   where user_name = $1`
 
 export const OPENID_USERS: PersonalTable = {
   columns: ['user_name'],
   async rename(transaction, { name, to }) {
     await transaction.query(
-      `insert into atelier.openid_users (user_name, groups, email)
-       select $2, groups, email from atelier.openid_users where user_name = $1
-       on conflict (user_name) do update set groups = excluded.groups, email = excluded.email, written_at = now()`,
+      `insert into atelier.openid_users (user_name, groups, email, real_name)
+       select $2, groups, email, real_name from atelier.openid_users where user_name = $1
+       on conflict (user_name) do update set groups = excluded.groups, email = excluded.email,
+         real_name = excluded.real_name, written_at = now()`,
       [name, to],
     )
     return transaction.query(FORGET_CLAIMS, [name])
