@@ -6,7 +6,7 @@ import { LINUX_NAME, linuxName } from '../../system/accounts/linux-name.ts'
 export const LIST_BYTES = 2 * 1024 * 1024
 
 const USER_TITLE = /^((user|login|account)[\s_-]*(name|id)?s?|uid|net[\s_-]*id|sis login id)$/i
-const ADDRESS_TITLE = /^(e-?)?mail([\s_-]*address(es)?)?$/i
+const ADDRESS_TITLE = /^((e-?)?mail([\s_-]*(address(es)?|adresse))?|adresse de courriel)$/i
 /** Titles that say too little among several columns. */
 const VAGUE_TITLE = /^(name|id)s?$/i
 const PERSON_TITLE = /^(first|last|given|family|full|sur)[\s_-]*names?$/i
@@ -122,6 +122,7 @@ function nameMatcher(
 ) {
   const known = users.map(({ name }) => name)
   const withAddress = new Set(users.flatMap(({ name, email }) => (email ? name : [])))
+  const siteDomains = new Set(users.flatMap(({ email }) => (email ? domainOf(email) : [])))
   const exact = new Set(known)
   const spellings = new Map<string, string | undefined>()
   for (const name of known)
@@ -141,8 +142,9 @@ function nameMatcher(
     if (!areUserNames && !exact.has(cell) && /^\p{Lu}\p{Ll}+$/u.test(cell)) return undefined
     const user = named(cell) ?? named(cell.replace(/@[^@\s]+$/, ''))
     if (user === named(cell)) return user
-    // The part before @ says nothing about a user with another address.
-    if (user !== undefined && withAddress.has(user)) return undefined
+    // The part before @ says nothing about a user with another address, or at another site.
+    const isForeign = siteDomains.size > 0 && !siteDomains.has(domainOf(cell))
+    if (isForeign || (user !== undefined && withAddress.has(user))) return undefined
     if (hasNames)
       throw new Error(
         `The list mixes names and addresses, so ${cell} may not be ${user}. Write the name instead.`,
@@ -153,6 +155,10 @@ function nameMatcher(
       `The addresses have several domains (${some}), so ${cell} may not be ${user}. Keep only those of your site.`,
     )
   }
+}
+
+function domainOf(address: string): string {
+  return address.slice(address.lastIndexOf('@') + 1).toLowerCase()
 }
 
 /** Returns the rows that are not empty. Throws if a mistake could drop rows or shift their columns. */

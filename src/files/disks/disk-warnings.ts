@@ -37,8 +37,9 @@ export function spaceWarning(
   place: string,
 ): Warning | null {
   if (free >= Math.min((used + free) / 10, SCARCE_BYTES)) return null
-  const text = `The disk of ${place} is nearly full. Without free space, saving fails.`
-  return { step: free < 2 ** 20 ? 1 : 0, text }
+  const isFull = free < 2 ** 20
+  const text = `The disk of ${place} is ${isFull ? 'full' : 'nearly full'}. Without free space, saving fails.`
+  return { step: isFull ? 1 : 0, text }
 }
 
 /** Returns the warning for administrators if the disk of the homes in `directory` has little free space, else null. */

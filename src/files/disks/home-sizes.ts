@@ -4,6 +4,8 @@ import { type DiskUse, homeSizeScript, parseDiskUse } from './disk-use.ts'
 
 /** How many homes are measured at the same time. More would slow down the work of users. */
 const AT_ONCE = 2
+/** If the use of the disk changes by this share of its size, the results may name the wrong users. */
+const OUTDATING_SHARE = 0.02
 
 /** What a user's account has reported, and when. */
 export interface DiskReading {
@@ -27,16 +29,25 @@ export class HomeSizes {
   readonly #pending = new Map<string, Promise<void>>()
   /** The last measurement of each queue. */
   readonly #queues = Array.from({ length: AT_ONCE }, () => Promise.resolve())
+  /** The use of the disk when it last changed much, and that time in ms since 1970. */
+  #lastChange: { readonly used: number; readonly at: number } | undefined
 
   constructor(deps: HomeSizesDeps) {
     this.#deps = deps
   }
 
-  /** Measures those of these homes whose result is older than `maxAgeMs`, in this order. Never throws. */
+  /** Outdates all results if the use of the homes' disk has changed much. */
+  noteDiskUse({ used, free }: DiskUse['fileSystem']): void {
+    const change = Math.abs(used - (this.#lastChange?.used ?? -Infinity))
+    if (change > OUTDATING_SHARE * (used + free)) this.#lastChange = { used, at: Date.now() }
+  }
+
+  /** Measures those of these homes whose result is outdated or older than `maxAgeMs`, in this order. Never throws. */
   async measure(users: readonly string[], maxAgeMs: number): Promise<void> {
     for (const user of users) {
-      const ageMs = Date.now() - (this.#results.get(user)?.at.getTime() ?? 0)
-      if (this.#pending.has(user) || ageMs < maxAgeMs) continue
+      const measuredAt = this.#results.get(user)?.at.getTime() ?? 0
+      const isCurrent = measuredAt > Math.max(Date.now() - maxAgeMs, this.#lastChange?.at ?? 0)
+      if (this.#pending.has(user) || isCurrent) continue
       const done = Promise.resolve(this.#queues.shift()).then(() => this.#measureOne(user))
       this.#queues.push(done)
       this.#pending.set(user, done)
@@ -58,12 +69,13 @@ export class HomeSizes {
 
   async #measureOne(user: string): Promise<void> {
     const { runAs, program, log } = this.#deps
+    const at = new Date()
     const printed = await runAs(user, homeSizeScript(program())).catch((err: unknown) => {
       log.debug({ err, user }, 'cannot measure a home directory')
       return ''
     })
     const use = parseDiskUse(printed)
-    this.#results.set(user, { use: use?.bytes ? use : undefined, at: new Date() })
+    this.#results.set(user, { use: use?.bytes ? use : undefined, at })
     this.#pending.delete(user)
   }
 }

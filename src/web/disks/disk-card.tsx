@@ -30,9 +30,10 @@ function useDisks(): Disks | undefined {
 
 /** Warns on the dashboard if the disk of the homes is nearly full. */
 export function HomesWarning(): ReactNode {
-  const { warning, users = [] } = useDisks() ?? {}
+  const { warning, users = [], measurement } = useDisks() ?? {}
   if (!warning) return null
-  const [largest] = users
+  // Earlier figures may name the wrong user.
+  const largest = measurement?.pending ? undefined : users[0]
   return (
     <Alert mb="md" radius="lg" color="var(--atelier-warn)" role="status" title={warning.text}>
       {largest?.bytes && (
@@ -47,7 +48,7 @@ export function HomesWarning(): ReactNode {
         </Anchor>
       )}
       {largest?.bytes && ` has ${formatBytesOf(largest.bytes.used, null)}. `}
-      Users can delete files on the page Files, also on a full disk.
+      Users who are signed in can delete files on the page Files, also on a full disk.
     </Alert>
   )
 }

@@ -44,6 +44,7 @@ export function wireDisks({ live, database, log }: OpenedNode, deps: DisksDeps):
   })
   const measureAs = homes.runner({ ...DISK_SCRIPT, name: 'largest' })
   const runAs = homes.runner({ ...DISK_SCRIPT, name: 'home-size', limit: HOME_SIZE_MS })
+  const sizes = new HomeSizes({ runAs, program, log })
   const owners = () =>
     signIn.users
       .all()
@@ -56,7 +57,9 @@ export function wireDisks({ live, database, log }: OpenedNode, deps: DisksDeps):
   const measureHomes = directoryDisk(live.config.accounts.homes)
   const warning = async () => {
     const use = homes.usesHelpers ? undefined : await measureHomes()
-    return use ? homesWarning(use.fileSystem, live.config.accounts.homes) : null
+    if (use === undefined) return null
+    sizes.noteDiskUse(use.fileSystem)
+    return homesWarning(use.fileSystem, live.config.accounts.homes)
   }
   const warnings = warnOfFullHomes({
     isMailOn: () => live.config.mail.host !== undefined,
@@ -67,7 +70,7 @@ export function wireDisks({ live, database, log }: OpenedNode, deps: DisksDeps):
         occasion,
         user,
         kind: 'disks',
-        subject: 'The disk of the home directories is nearly full',
+        subject: text.slice(0, text.indexOf('. ')),
         lines: [text, 'The dashboard shows which users take the space.'],
         page: '/admin',
       }),
@@ -78,7 +81,7 @@ export function wireDisks({ live, database, log }: OpenedNode, deps: DisksDeps):
       diskRoutes(api, { disks, measureAs })
       diskOverviewRoutes(api, {
         stored: disks.all,
-        sizes: homes.usesHelpers ? undefined : new HomeSizes({ runAs, program, log }),
+        sizes: homes.usesHelpers ? undefined : sizes,
         owners,
         homesWarning: warning,
         teams:

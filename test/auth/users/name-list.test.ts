@@ -84,6 +84,8 @@ Li,Wei,new.address@uni.example.com,`
   t.strictSame(select(list), ['ab777', 'id-20270101'])
   t.strictSame(select('aberg@uni.example.com', CLASS.slice(1)), [], 'aberg has another address')
   t.strictSame(select('wei@uni.example.com'), ['wei'], 'wei has none')
+  t.strictSame(select('wei@elsewhere.example'), [], 'no user has that domain')
+  t.strictSame(select(list.replace('Email address', 'E-Mail-Adresse')), ['ab777', 'id-20270101'])
   const twice = [...CLASS, { name: 'twin', email: 'aberg@uni.example.com' }]
   t.throws(() => select(list, twice), /ab777 and twin have the address/)
 })

@@ -31,6 +31,9 @@ t.test('a home without a quota has the size that du prints', async (t) => {
   await Promise.all([measuring, sizes.measure(['ann'], 0)])
   await sizes.measure(['ann', 'gone'], 60_000)
   t.strictSame(asked, ['ann', 'gone'], 'neither a running nor a recent measurement is repeated')
+  sizes.noteDiskUse({ name: '', used: 95, free: 5 })
+  await sizes.measure(['ann'], 60_000)
+  t.equal(asked.length, 3, 'unless the disk has filled since')
   const { readings, ...others } = sizes.report(['ann', 'gone'])
   const used = Number.parseInt(execFileSync('du', ['-sB1', home]).toString())
   t.strictSame(
