@@ -129,7 +129,7 @@ t.test('each full disk or quota of teams has one warning', async (t) => {
   t.strictSame(
     teamWarnings({ ...folder('', 'home', GIB), teams }).map(({ text }) => text.split('.')[0]),
     [
-      'The disk of the team folder a and 1 more is nearly full',
+      'The disk of the team folder a and 1 more is full',
       'In the team folder d, 91 % of the disk quota is used',
     ],
   )

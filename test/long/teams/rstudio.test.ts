@@ -116,7 +116,7 @@ t.test('a team works in RStudio, on a small disk of its own', async (t) => {
       const complete = () => files.getByText(/This folder: 0 \w+ free on its disk/).waitFor()
       await checkPage(t, { page: files, screenshot, name: 'disk-team', complete })
       await files.close()
-      await rstudio.message('The disk of the team folder lab is nearly full.').waitFor()
+      await rstudio.message('The disk of the team folder lab is full.').waitFor()
 
       const comment = `# ${'long '.repeat(100)}é`
       await rstudio.editor.click()
