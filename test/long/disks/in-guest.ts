@@ -101,7 +101,7 @@ await t.test(
   'Atelier sets the quota that setquota sets, and keeps the limit of files',
   async (t) => {
     const [mine, twin] = [4003, 4004]
-    const limitsOf = (uid: number) => run(`quota -wpv -u ${uid} -f ${LOCAL} | tail -n 1`)
+    const limitsOf = (uid: number) => run(`quota -wpv -f ${LOCAL} | tail -n 1`, uid)
     run(`setquota -u ${mine} 100 200 50 60 ${LOCAL}; setquota -u ${twin} 0 2048 50 60 ${LOCAL}`)
     const quota = { uid: mine, home: `${LOCAL}/new`, mib: 2 }
     const problems = await setDiskQuotas([
