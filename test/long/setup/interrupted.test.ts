@@ -89,7 +89,7 @@ await t.test('setup continues after it was killed with dpkg, and after each comm
   t.comment(kills)
   t.strictSame(
     [...new Set(kills.match(/^[\w-]+/gm))].join(' '),
-    'packages database configuration admin-account admin-group open-database certificate nginx ides reserves services backups doctor',
+    'packages database configuration admin-account admin-group open-database certificate nginx ides reserves database-restart services backups doctor',
   )
   t.match(await onFirst(setup), /^Setup has nothing to change/)
 })
