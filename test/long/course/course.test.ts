@@ -176,12 +176,13 @@ await t.test('a notebook has the packages, and the lecturer sees the students', 
 
 await t.test('Postgres starts again after a full disk has shut it down', async (t) => {
   const onFirst = strictRun(first)
-  const logical = '/var/lib/postgresql/*/main/pg_logical'
-  // Each checkpoint writes a file there.
-  await onFirst(`cd ${logical} && cp -a . /tmp/logical && mount -t tmpfs -o size=8k full "$PWD" && cd "$PWD" &&
-    cp -a /tmp/logical/. . && ! cat /dev/zero > filler && ! runuser -u postgres -- psql -c checkpoint`)
-  await until(async () => (await onFirst("systemctl show -P NRestarts 'postgresql@*'")) !== '0')
-  await onFirst(`umount -l ${logical}`)
+  // Only the lack of room for its write-ahead log ends Postgres. It recovers from other failed writes without a restart.
+  const wal = await onFirst('echo /var/lib/postgresql/*/main/pg_wal')
+  await onFirst(`systemctl stop 'postgresql@*' && cp -a ${wal} /var/tmp/wal && mount -t tmpfs -o size=96m full ${wal} &&
+    cp -a /var/tmp/wal/. ${wal} && systemctl restart postgresql && ! cat /dev/zero > ${wal}/filler &&
+    ! runuser -u postgres -- psql -c "select pg_logical_emit_message(true, 'fill', repeat('x', 100000000))"`)
+  await until(async () => Number(await onFirst("systemctl show -P NRestarts 'postgresql@*'")) > 1)
+  await onFirst(`rm ${wal}/filler`)
   await until(async () => (await lecturer.request('GET', '/api/v1/users')).status === 200)
   t.pass('without a step of an administrator')
 })
