@@ -8,6 +8,7 @@ import { openBrowser } from '../../fixtures/browser.ts'
 import { makeAccount, runAs } from '../../fixtures/identity/accounts.ts'
 import { BY_PASSWORD, makePamService } from '../../fixtures/identity/pam-service.ts'
 import { signInByPassword } from '../../fixtures/identity/sign-in.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 import { until } from '../../fixtures/until.ts'
 
 const FILL = `cd "$0" && mkdir too-much && cd too-much && count=0
@@ -60,9 +61,10 @@ await t.test('a teacher gives the class a key, but no variable that runs code', 
   await page.getByLabel('Name').fill('COURSE_API_KEY')
   await page.getByRole('button', { name: 'Save secret' }).click()
   await section.getByText('COURSE_API_KEY', { exact: true }).waitFor()
-  t.has((await student.request('GET', '/api/v1/secrets')).body, {
-    items: [{ name: 'COURSE_API_KEY' }],
-  })
+  t.match(
+    (await student.request('GET', '/api/v1/secrets')).body,
+    strictly({ items: [{ name: 'COURSE_API_KEY' }] }),
+  )
   const path = `/api/v1/group-secrets/COURSE_API_KEY?group=${STAFF}`
   t.equal((await teacher.request('PUT', path, { valueBase64: 'eA==' })).status, 403)
 })
@@ -103,9 +105,10 @@ await t.test('the student finds and deletes the files, while the database is dow
 
 await t.test('with room, the database has its rows and sessions start', async (t) => {
   await until(async () => (await student.fetch('/ready')).ok)
-  t.has((await student.request('GET', '/api/v1/secrets')).body, {
-    items: [{ name: 'COURSE_API_KEY' }],
-  })
+  t.match(
+    (await student.request('GET', '/api/v1/secrets')).body,
+    strictly({ items: [{ name: 'COURSE_API_KEY' }] }),
+  )
   t.equal((await student.start('jupyterlab')).state, 'Active')
 })
 
