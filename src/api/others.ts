@@ -44,6 +44,12 @@ export function reachOf({ role, roles, right, scopes }: Caller): Reach | undefin
   return right && roles?.reachOf(right)
 }
 
+/** Returns the groups that the caller's roles name for the right of the request; undefined for an administrator, who has all. */
+export function groupsInReach({ role, roles, right }: Caller): readonly string[] | undefined {
+  if (role === 'administrator') return undefined
+  return (right && roles?.groupsFor(right)) ?? []
+}
+
 /** Like `reachOf`, but throws FORBIDDEN_SCOPE or ADMINISTRATORS_ONLY, also if the reach does not have `user`. */
 export async function requireReach(caller: Caller, user?: string): Promise<Reach> {
   const reach = reachOf(caller) ?? refuse(caller)

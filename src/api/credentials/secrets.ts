@@ -5,7 +5,7 @@ import type { Secrets } from '../../credentials/secrets/secrets.ts'
 import { AtelierError } from '../../errors.ts'
 import { type AuditedDeps, recordRequest } from '../admin/audited-requests.ts'
 import type { Api } from '../api.ts'
-import type { Caller } from '../others.ts'
+import { type Caller, groupsInReach } from '../others.ts'
 
 const isFile = z
   .boolean()
@@ -136,10 +136,9 @@ export function secretRoutes(api: Api, deps: AuditedDeps & { readonly secrets: S
   )
   api.add('admin', listGroupSecrets, async (request) => {
     const { status, body } = await list(null)
-    return {
-      status,
-      body: { items: body.items.filter(({ group }) => hasGroup(request, group ?? '')) },
-    }
+    const groups = groupsInReach(request)
+    const items = body.items.filter(({ group }) => groups?.includes(group ?? '') ?? true)
+    return { status, body: { items } }
   })
   api.add('admin', setGroupSecret, (request) =>
     change(request.ctx, groupOwner(request), request.params.name, request.body),
@@ -149,19 +148,16 @@ export function secretRoutes(api: Api, deps: AuditedDeps & { readonly secrets: S
   )
 }
 
-function hasGroup({ role, roles }: Caller, group: string): boolean {
-  return role === 'administrator' || roles?.groupsFor('secrets').includes(group) === true
-}
-
 /** Returns the group whose secret a request changes. Throws ADMINISTRATORS_ONLY if the caller's role does not allow it. */
 function groupOwner(
   request: Caller & { query: { group: string }; params: { name: string } },
 ): SecretOwner {
   const { group } = request.query
-  if (!hasGroup(request, group))
-    throw new AtelierError('ADMINISTRATORS_ONLY', 'Your role does not cover this group.')
-  const problem =
-    request.role === 'administrator' ? undefined : roleSecretProblem(request.params.name)
+  const groups = groupsInReach(request)
+  if (groups === undefined) return { user: null, group }
+  const problem = groups.includes(group)
+    ? roleSecretProblem(request.params.name)
+    : 'Your role does not cover this group.'
   if (problem !== undefined) throw new AtelierError('ADMINISTRATORS_ONLY', problem)
   return { user: null, group }
 }

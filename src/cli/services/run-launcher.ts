@@ -27,7 +27,7 @@ import { FirewallTable } from '../../launcher/service/private-ports/firewall-tab
 import { LauncherService } from '../../launcher/service/service.ts'
 import { SignIn } from '../../launcher/service/sign-in.ts'
 import { SignInThrottle } from '../../launcher/service/sign-in-throttle.ts'
-import { setUserQuotas } from '../../launcher/service/user-quotas.ts'
+import { setUserQuotas } from '../../launcher/service/set-user-quotas.ts'
 import { systemdNotifier } from '../../system/linux/notify-systemd.ts'
 import type { Log } from '../../log.ts'
 import { nodeAccount } from '../../system/accounts/node-account.ts'
