@@ -178,10 +178,11 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await call('getUse')
     for (const query of ['?by=group', '?format=csv']) await call('getUsage', { query })
     await call('listProjects')
-    for (const each of ['getDiskUse', 'listLargest', 'listDisks']) await call(each)
+    for (const each of ['getDiskUse', 'listLargest', 'listDisks', 'measureHomes']) await call(each)
     await withBuiltInDatabase(atelier.directory, (client) => client.query(A_USER_WHO_LEFT))
     const leaver = { name: 'leaver' }
     await call('listUsers')
+    await call('listRealNames')
     await call('revokeUserToken', { ...leaver, id: 'left' })
     await call('renameUser', { ...leaver, body: { to: 'renamed', keepAccount: true } })
     for (const each of ['getUser', 'lockUser', 'unlockUser', 'rebindUser', 'releaseUser']) {

@@ -29,6 +29,10 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
     LAST_RELEASE.version,
   ],
   [/^chart\//, IMAGES, 'atelier'],
+  [
+    /^(course\/|limits\/|maintenance\/reboots\.|recovery\/|setup\/)/,
+    'test/fixtures/hosts/download-node.js',
+  ],
   [/^coreutils\//, 'test/long/coreutils/install.sh'],
   [
     /^(course\/|setup\/three-nodes\.|systems\/rpm-setup\.)/,
