@@ -54,7 +54,10 @@ const RENAMED: Readonly<Record<string, readonly Edit[]>> = {
   'kernel_list.refresh_kernels': [
     rename(`${CLIENT}kernelspec|jupyter_server.services.kernelspecs.handlers`, 'get_all_specs'),
   ],
-  'kernel_sockets.use_absolute_paths': [rename('jupyter_client.*', 'write_connection_file')],
+  'kernel_sockets.use_absolute_paths': [
+    // Only the method, because kernels import the function with that name.
+    [`${CLIENT}.*`, '\\.write_connection_file|write_connection_file(?=\\(self)', '\\g<0>_2'],
+  ],
   'language_server.use_session_environment': [rename('jupyter_lsp.specs', 'py_lsp_server')],
   'static_files.add_lasting_addresses': [rename('tornado.web', 'add_transform')],
   'pages.add_user_extensions': [rename('jupyter_server.*', 'extension_apps')],
