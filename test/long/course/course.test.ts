@@ -162,13 +162,15 @@ await t.test('a notebook has the packages, and the lecturer sees the students', 
   const kernel = await startKernel(student, (await student.start('jupyterlab')).url)
   const code = `import lecture; lecture.main(); print(open('teams/materials/week1.txt').read(), end='')`
   t.equal(await kernel.run(code), 'hello\nweek one\n')
-  const { body } = await lecturer.request<{ items: object[] }>('GET', '/api/v1/users')
+  const { body } = await lecturer.request<{ items: { name: string }[] }>('GET', '/api/v1/users')
   t.equal(body.items.length, 30)
-  t.has(body.items.at(-1), {
-    name: 'obrien',
-    realName: 'First Last',
-    email: 'student27@example.com',
-  })
+  t.has(
+    body.items.find(({ name }) => name === 'obrien'),
+    {
+      realName: 'First Last',
+      email: 'student27@example.com',
+    },
+  )
   const names = await lecturer.request<{ items: object[] }>('GET', '/api/v1/real-names')
   t.equal(names.body.items.length, 30)
   t.strictSame((await student.request('GET', '/api/v1/real-names')).body, { items: [] })
