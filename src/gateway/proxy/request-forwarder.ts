@@ -127,7 +127,7 @@ export class RequestForwarder {
       const cookie = await destination.admission.renewal()
       const send = (isFirst: boolean): void => {
         const onFailed = (error: AtelierError): void => {
-          if (isFirst && isDroppedByApp(request, destination.target, error)) send(false)
+          if (isFirst && isDropped(request, error)) send(false)
           else this.#deps.failures.send(request, response, error, destination.target)
         }
         this.#exchange(request, response, destination, onFailed, { cookie }).start()
@@ -229,15 +229,11 @@ export class RequestForwarder {
   }
 }
 
-/** A web app may close a kept connection just as a request arrives. Like a browser, the node then repeats a safe request. */
-function isDroppedByApp(
-  request: IncomingMessage,
-  { port }: Target,
-  { cause }: AtelierError,
-): boolean {
+/** An IDE or app may close a kept connection just as a request arrives. Like a browser, the node then repeats a safe request. */
+function isDropped(request: IncomingMessage, { cause }: AtelierError): boolean {
   const isSafe = (request.method === 'GET' || request.method === 'HEAD') && !hasBody(request)
-  const isClosed = ['UND_ERR_SOCKET', 'ECONNRESET'].includes(systemCode(cause) ?? '')
-  return port !== undefined && isSafe && isClosed
+  const isClosed = ['UND_ERR_SOCKET', 'ECONNRESET', 'EPIPE'].includes(systemCode(cause) ?? '')
+  return isSafe && isClosed
 }
 
 /** Returns the error of an attempt. Only requests to another node are retried. */

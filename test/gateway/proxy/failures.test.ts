@@ -56,6 +56,24 @@ t.test('an IDE that closes the connection or sends invalid HTTP causes a 502', a
   }
 })
 
+t.test(
+  'if the IDE closes a kept connection at the next request, only a GET is repeated',
+  async (t) => {
+    const ide = await upstream(t)
+    const used = new Set<unknown>()
+    ide.server.on('request', ({ socket, method }: IncomingMessage, response: ServerResponse) => {
+      if (used.has(socket) || method === 'POST') socket.destroy()
+      else response.end('ok')
+      used.add(socket)
+    })
+    const { port } = await stage(t, { sessions: [session('one', ide.path)] })
+    const statuses = []
+    for (const method of ['GET', 'GET', 'GET', 'POST'])
+      statuses.push((await ask(port, '/s/one/', { method })).status)
+    t.strictSame(statuses, [200, 200, 200, 502])
+  },
+)
+
 t.test('if the IDE interrupts a response, the browser gets a connection error', async (t) => {
   const ide = await upstream(t)
   ide.server.on('request', (_request, response: ServerResponse) => {
