@@ -2,9 +2,12 @@
 
 import os
 import secrets
+from typing import Callable
+
+from .changes import Change
 
 
-def use_absolute_paths(change, _server):
+def use_absolute_paths(change: Change, _server: object) -> None:
     """Moves relative sockets into the session's private folder. A kernel in another folder would not find them.
 
     The option KernelManager.ip cannot do this, because kernels that start together would choose the same paths.
@@ -13,7 +16,9 @@ def use_absolute_paths(change, _server):
 
     folder = os.environ["JUPYTER_RUNTIME_DIR"]
 
-    def write_connection_file(proceed, manager, *_args, **_options):
+    def write_connection_file(
+        proceed: Callable[[], object], manager: KernelManager, *_args: object, **_options: object
+    ) -> object:
         if manager.transport == "ipc" and not os.path.isabs(manager.ip):
             manager.ip = os.path.join(folder, f"kernel-{secrets.token_hex(8)}-ipc")
         return proceed()
