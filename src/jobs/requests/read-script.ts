@@ -12,6 +12,8 @@ export interface UserFiles {
     user: string,
     request: { readonly operation: string; readonly ask: object; readonly need: Need },
   ): Promise<{ readonly body: AsyncIterable<Buffer> }>
+  /** Returns a whole file if that is cheaper than `open`. After undefined, `open` reads it or names the problem. */
+  readSmall?(user: string, path: string): Promise<Buffer | undefined>
 }
 
 /** The beginning of a file, or why it is not known. `unknown` means that the user's files did not respond. */
@@ -68,6 +70,8 @@ async function readOnce(files: UserFiles, wanted: WantedHead): Promise<Head> {
 }
 
 async function read(files: UserFiles, { user, path, bytes, need }: WantedHead): Promise<Buffer> {
+  const small = await files.readSmall?.(user, path)
+  if (small !== undefined) return small.subarray(0, bytes)
   const ask = { path, range: `bytes=0-${bytes - 1}` }
   const chunks: Buffer[] = []
   let size = 0

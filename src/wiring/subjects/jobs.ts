@@ -39,6 +39,8 @@ import { ReconcileJobs } from '../../jobs/reconcile/reconcile-jobs.ts'
 import { RemoveOutputs } from '../../jobs/output/remove-outputs.ts'
 import { RescueJobs } from '../../jobs/reconcile/rescue-jobs.ts'
 import { submitAgainWithin } from '../../jobs/reconcile/submit-again-within.ts'
+import type { UserFiles } from '../../jobs/requests/read-script.ts'
+import { readSmallScript } from '../../jobs/requests/read-small-script.ts'
 import { SubmittedScripts } from '../../jobs/requests/submitted-scripts.ts'
 import { TakeBackJobs } from '../../jobs/take-back/take-back-jobs.ts'
 import { isFinalJob, type WorkbenchJob } from '../../jobs/workbench-job.ts'
@@ -154,7 +156,7 @@ function jobServices(opened: OpenedNode, deps: JobsDeps) {
         .map((row) => row.name),
     scripts: new SubmittedScripts({
       texts,
-      userFiles: deps.homes.fileServers,
+      userFiles: scriptFiles(deps.homes),
       userLimits,
       profiles,
       clusters: live.config.launcher.clusters,
@@ -338,4 +340,14 @@ async function isComplete(
   if (runningJobs.get(id) !== undefined || outputs.isFollowing(id)) return false
   const job = await jobStore.get(id).catch(() => undefined)
   return job !== undefined && isFinalJob(job.state) && !outputs.isFollowing(id)
+}
+
+/** Reads scripts without starting a file server where that is possible, because a whole class may submit at once. */
+function scriptFiles({ fileServers, runner, usesHelpers }: HomesSubject): UserFiles {
+  const runAs = runner({ name: 'read-script' })
+  return {
+    open: (user, request) => fileServers.open(user, request),
+    readSmall: async (user, path) =>
+      usesHelpers || fileServers.isInUse(user) ? undefined : readSmallScript(runAs, user, path),
+  }
 }
