@@ -1,6 +1,7 @@
 import { nanoid } from 'nanoid'
 import type { Audit } from '../audit/audit-event.ts'
 import { asAtelierError, AtelierError } from '../errors.ts'
+import { linuxName } from '../system/accounts/linux-name.ts'
 import type { AssigningSignIn } from './accounts/assigning-sign-in.ts'
 import type { FirstAccounts } from './accounts/first-accounts.ts'
 import type { Identity } from './openid/identity.ts'
@@ -62,6 +63,12 @@ export class Arrivals {
 
   constructor(deps: ArrivalDeps) {
     this.#deps = deps
+  }
+
+  /** Returns whether the user with this name of a provider or proxy has signed in before, without asking the name service. */
+  hasSignedInBefore(sent: string): boolean {
+    const names = [sent, sent.toLowerCase(), linuxName(sent)]
+    return names.some((name) => this.#deps.users.get(name)?.signedInAt != null)
   }
 
   /** Signs in the user of a password, a proxy or a link. */

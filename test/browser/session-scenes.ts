@@ -216,5 +216,5 @@ async function answerProxied(page: Page): Promise<void> {
   await page.route('**/api/v1/sign-in', (route) =>
     json(route, 200, { method: 'proxied', signInUrl, signOutUrl: null }),
   )
-  await page.route('**/api/v1/sign-in/proxied', (route) => refuse(route, 'NOT_SIGNED_IN'))
+  await page.route('**/api/v1/sign-in/proxied?*', (route) => refuse(route, 'NOT_SIGNED_IN'))
 }

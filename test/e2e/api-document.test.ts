@@ -309,6 +309,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
       signInByPassword: { body: { user: 'x', password: 'x' } },
       answerSignInPrompt: { query: '?node=gone', body: { user: 'ann', conversation: 'none' } },
       signInByProxy: {},
+      awaitSignIn: { query: '?node=gone', body: { ticket: 'none' } },
       beginOpenIdSignIn: { body: {} },
       signInByOpenId: { body: { query: 'state=x' } },
       signOutOfOpenId: {},
@@ -345,6 +346,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     for (const [other, request] of Object.entries(elsewhere)) {
       const status =
         {
+          awaitSignIn: 410,
           beginConnection: 403,
           finishConnection: 400,
           rotateSigningKey: 403,

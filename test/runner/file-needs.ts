@@ -104,6 +104,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/sign-in/leaving': ['accounts'],
   'long/sign-in/login': ['accounts'],
   'long/sign-in/pages': ['accounts'],
+  'long/sign-in/queue': ['accounts'],
   'long/slurm-jobs/': ['slurm'],
   'long/slurm-jobs/slow-homes': ['accounts', 'bindfs', 'ssh'],
   'long/slurm-site/': ['slurm', 'slurmSite', 'accounts'],

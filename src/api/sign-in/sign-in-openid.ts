@@ -1,16 +1,19 @@
 import type { Context } from 'koa'
 import { z } from 'zod'
 import type { Audit } from '../../audit/audit-event.ts'
+import type { ProviderProof } from '../../auth/arrivals.ts'
 import { describeFailure } from '../../auth/openid/failures.ts'
 import type { OpenIdSignIn } from '../../auth/openid/openid-sign-in.ts'
 import type { OpenIdSignOut } from '../../auth/openid/openid-sign-out.ts'
 import type { SignIns } from '../../auth/sign-ins.ts'
 import { AtelierError } from '../../errors.ts'
+import type { Log } from '../../log.ts'
 import type { Api } from '../api.ts'
 import type { FailureLimit } from '../rate-limit.ts'
-import { describeArrival, PROVIDER_SIGN_OUT, type SignInDeps } from './sign-in-ways.ts'
+import { MAY_QUEUE, type QueueDeps, signInInTurn } from './queued-sign-in.ts'
+import { describeArrival, PROVIDER_SIGN_OUT } from './sign-in-ways.ts'
 
-export interface OpenIdDeps extends SignInDeps {
+export interface OpenIdDeps extends QueueDeps {
   readonly openId: OpenIdSignIn
   readonly openIdSignOut: OpenIdSignOut
   readonly signIns: Pick<SignIns, 'visitor'>
@@ -59,9 +62,7 @@ export const FINISHING = {
     'DATABASE_UNAVAILABLE',
     'NAME_SERVICE_UNAVAILABLE',
   ],
-  responses: {
-    204: { description: 'Signed in.', headers: { 'Set-Cookie': 'The sign-in cookie.' } },
-  },
+  ...MAY_QUEUE,
 } as const
 
 const answerBody = z
@@ -80,16 +81,13 @@ export const SIGN_OUT_PATH = `/api/v1${PROVIDER_SIGN_OUT}`
 const EXPIRED = 'This sign-in has expired, or it began in another browser. Sign in again.'
 
 export function openIdRoutes(api: Api, deps: OpenIdDeps): void {
-  const { openId, openIdSignOut, arrivals, signIns, ways, isSecure, log } = deps
+  const { openId, openIdSignOut, signIns, ways, isSecure, log } = deps
 
   const browserOf = ({ req }: Context) => {
     if (ways().method !== 'openid') throw new AtelierError('SIGN_IN_OTHERWISE')
     return { headers: req.headers, secure: isSecure(req) }
   }
-  const logged = (error: unknown): unknown => {
-    log.warn({ reason: describeFailure(error) }, 'sign-in at the identity provider failed')
-    return error
-  }
+  const logged = loggingFailure(log)
 
   api.addOpen(
     {
@@ -101,15 +99,11 @@ export function openIdRoutes(api: Api, deps: OpenIdDeps): void {
     },
     async ({ body, ctx }) => {
       const browser = browserOf(ctx)
-      try {
-        const { next, mayChange } = body
-        const wanted = { address: addressOf(ctx, browser.secure), next, mayChange }
-        const { url, cookies } = await openId.begin(browser, wanted)
-        for (const cookie of cookies) ctx.append('Set-Cookie', cookie)
-        return { status: 200, body: { url } }
-      } catch (error) {
-        throw logged(error)
-      }
+      const { next, mayChange } = body
+      const wanted = { address: addressOf(ctx, browser.secure), next, mayChange }
+      const { url, cookies } = await openId.begin(browser, wanted).catch(logged)
+      for (const cookie of cookies) ctx.append('Set-Cookie', cookie)
+      return { status: 200, body: { url } }
     },
   )
 
@@ -133,22 +127,14 @@ export function openIdRoutes(api: Api, deps: OpenIdDeps): void {
         throw new AtelierError('SIGN_IN_FAILED', EXPIRED)
       }
       ctx.append('Set-Cookie', openId.clear(attempt, secure))
-      try {
-        const proof = await countingFailure(ctx, 'openid', deps, () =>
-          openId.finish(attempt, query),
-        )
-        const { signIn: id, identity, sid, idToken } = proof
-        const { user } = identity
-        // Also for users without access, so that they can sign out there and use another account.
-        const place = { secure, path: SIGN_OUT_PATH }
-        ctx.append('Set-Cookie', await openIdSignOut.prepare({ id, user, sid, idToken }, place))
-        const arrival = describeArrival(ctx.req, 'openid', deps)
-        ctx.append('Set-Cookie', await arrivals.fromProvider(proof, arrival))
-        log.info({ user }, 'signed in at the identity provider')
-        return { status: 204 }
-      } catch (error) {
-        throw logged(error)
-      }
+      const prove = () => openId.finish(attempt, query)
+      const proof = await countingFailure(ctx, 'openid', deps, prove).catch(logged)
+      const { signIn: id, identity, sid, idToken } = proof
+      const { user } = identity
+      // Also for users without access, so that they can sign out there and use another account.
+      const place = { secure, path: SIGN_OUT_PATH }
+      ctx.append('Set-Cookie', await openIdSignOut.prepare({ id, user, sid, idToken }, place))
+      return signInFromProvider(ctx, 'openid', deps, proof)
     },
   )
 }
@@ -157,11 +143,11 @@ export function openIdRoutes(api: Api, deps: OpenIdDeps): void {
 export async function countingFailure<Proof>(
   ctx: Context,
   method: string,
-  deps: SignInDeps & { readonly failures: FailureLimit },
+  deps: QueueDeps & { readonly failures: FailureLimit },
   finish: () => Promise<Proof>,
 ): Promise<Proof> {
   let refusal: unknown
-  const proven = await deps.failures.guard(ctx, async () => {
+  const attempt = async () => {
     try {
       return await finish()
     } catch (error) {
@@ -170,9 +156,35 @@ export async function countingFailure<Proof>(
       refusal = error
       return undefined
     }
-  })
+  }
+  const proven = await deps.queue.confirm(() => deps.failures.guard(ctx, attempt))
   if (proven === undefined) throw refusal
   return proven
+}
+
+/** Signs in the user that a provider has confirmed. */
+export function signInFromProvider(
+  ctx: Context,
+  method: string,
+  deps: QueueDeps,
+  proof: ProviderProof,
+) {
+  const { arrivals, log } = deps
+  const { user } = proof.identity
+  const arrival = describeArrival(ctx.req, method, deps)
+  return signInInTurn(ctx, deps, user, async () => {
+    const cookie = await arrivals.fromProvider(proof, arrival).catch(loggingFailure(log))
+    log.info({ user }, 'signed in at the identity provider')
+    return cookie
+  })
+}
+
+/** Returns a function that logs why a sign-in at a provider has failed, and throws the error again. */
+export function loggingFailure(log: Log): (error: unknown) => never {
+  return (error) => {
+    log.warn({ reason: describeFailure(error) }, 'sign-in at the identity provider failed')
+    throw error
+  }
 }
 
 /** Returns the address at which the browser sees this server. The check of the origin has compared it with the host. */

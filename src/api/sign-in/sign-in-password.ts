@@ -1,23 +1,18 @@
-import type { IncomingMessage } from 'node:http'
 import type { Context, Middleware } from 'koa'
 import { z } from 'zod'
 import type { Tickets } from '../../credentials/kerberos/tickets.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Launcher, SignInStep } from '../../launcher/service/launcher.ts'
 import type { Api } from '../api.ts'
-import type { ApiForwarder } from '../middleware.ts'
 import type { FailureLimit } from '../rate-limit.ts'
+import { atFirstNode, FIRST_NODE, type FirstNodeDeps } from './at-first-node.ts'
 import { signInPrompt } from './sign-in-prompt.ts'
 import { describeArrival, type SignInDeps } from './sign-in-ways.ts'
 import { SIGNED_IN } from './sign-in.ts'
 
-export interface PasswordDeps extends SignInDeps {
+export interface PasswordDeps extends SignInDeps, FirstNodeDeps {
   readonly launcher: Pick<Launcher, 'authenticate' | 'answerPrompt'>
   readonly tickets: Pick<Tickets, 'isEnabled' | 'keep'>
-  /** The name of this node. */
-  readonly node: string
-  readonly apiForwarder: Pick<ApiForwarder, 'toNode'>
-  readonly isFromPeer: (request: IncomingMessage) => boolean
   /** Failed attempts by client address, and by account. */
   readonly failures: FailureLimit
   readonly accountFailures: FailureLimit
@@ -91,9 +86,9 @@ export function passwordRoutes(api: Api, deps: PasswordDeps): void {
       method: 'post',
       path: '/sign-in/password/answer',
       summary: 'Continue a password sign-in, for example with a one-time code',
-      query: { node: z.string().min(1).max(256).describe('From the last response.') },
+      query: FIRST_NODE,
       body: answerBody,
-      forward: atFirstNode(deps),
+      forward: toWaitingPam(deps),
       errors: [...STEP_ERRORS, 'SIGN_IN_TIMED_OUT', 'NODE_UNREACHABLE'],
       responses: STEP_ANSWERS,
     },
@@ -151,18 +146,11 @@ async function counted(
 }
 
 /** Forwards an answer to the node at which the sign-in began, because PAM waits in the Launcher of that node. */
-function atFirstNode(deps: PasswordDeps): Middleware {
-  const { node: own, apiForwarder, isFromPeer } = deps
-  return async (ctx, next) => {
+function toWaitingPam(deps: PasswordDeps): Middleware {
+  const forward = atFirstNode(deps)
+  return (ctx, next) => {
     requirePam(deps)
-    const { node } = ctx.query
-    if (typeof node !== 'string' || node === own || isFromPeer(ctx.req)) return next()
-    try {
-      apiForwarder.toNode(ctx.req, ctx.res, () => node)
-    } catch (error) {
-      throw new AtelierError('SIGN_IN_TIMED_OUT', undefined, { cause: error })
-    }
-    ctx.respond = false
+    return forward(ctx, next)
   }
 }
 

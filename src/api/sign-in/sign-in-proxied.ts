@@ -2,10 +2,10 @@ import type { IncomingMessage } from 'node:http'
 import type { ProxiedUser } from '../../auth/clients.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
-import { describeArrival, type SignInDeps } from './sign-in-ways.ts'
-import { SIGNED_IN } from './sign-in.ts'
+import { MAY_QUEUE, type QueueDeps, signInInTurn } from './queued-sign-in.ts'
+import { describeArrival } from './sign-in-ways.ts'
 
-export interface ProxiedDeps extends SignInDeps {
+export interface ProxiedDeps extends QueueDeps {
   /** Returns the user that a trusted proxy has authenticated. */
   readonly proxiedUser: (request: IncomingMessage) => ProxiedUser
 }
@@ -25,9 +25,10 @@ export function proxiedRoutes(api: Api, deps: ProxiedDeps): void {
         'SIGN_IN_FAILED',
         'ACCOUNT_REFUSED',
         'SIGN_IN_OTHERWISE',
+        'TOO_MANY_REQUESTS',
         'NAME_SERVICE_UNAVAILABLE',
       ],
-      responses: SIGNED_IN,
+      ...MAY_QUEUE,
     },
     async ({ ctx }) => {
       if (ways().method !== 'proxied') throw new AtelierError('SIGN_IN_OTHERWISE')
@@ -36,12 +37,13 @@ export function proxiedRoutes(api: Api, deps: ProxiedDeps): void {
         log.warn({ reason: proxied.kind }, 'the authenticating proxy sent no valid user name')
         throw proxied.kind === 'none' ? nobody() : contradiction()
       }
-      const cookie = await arrivals.asAccount(
-        proxied.user,
-        describeArrival(ctx.req, 'proxied', deps),
-      )
-      log.info({ user: proxied.user }, 'signed in through the authenticating proxy')
-      return { status: 204, headers: { 'Set-Cookie': cookie } }
+      const { user } = proxied
+      const arrival = describeArrival(ctx.req, 'proxied', deps)
+      return signInInTurn(ctx, deps, user, async () => {
+        const cookie = await arrivals.asAccount(user, arrival)
+        log.info({ user }, 'signed in through the authenticating proxy')
+        return cookie
+      })
     },
   )
 }

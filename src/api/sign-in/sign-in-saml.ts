@@ -1,7 +1,6 @@
 import { bodyParser } from '@koa/bodyparser'
 import type { Context } from 'koa'
 import { z } from 'zod'
-import { describeFailure } from '../../auth/openid/failures.ts'
 import { METADATA_PATH } from '../../auth/saml/own-side.ts'
 import { EXPIRED, MAX_RESPONSE_BYTES } from '../../auth/saml/response.ts'
 import type { SamlSignIn } from '../../auth/saml/saml-sign-in.ts'
@@ -10,10 +9,17 @@ import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
 import { unreadableBody } from '../middleware.ts'
 import type { FailureLimit } from '../rate-limit.ts'
-import { addressOf, BEGINNING, countingFailure, FINISHING } from './sign-in-openid.ts'
-import { describeArrival, type SignInDeps } from './sign-in-ways.ts'
+import type { QueueDeps } from './queued-sign-in.ts'
+import {
+  addressOf,
+  BEGINNING,
+  countingFailure,
+  FINISHING,
+  loggingFailure,
+  signInFromProvider,
+} from './sign-in-openid.ts'
 
-export interface SamlDeps extends SignInDeps {
+export interface SamlDeps extends QueueDeps {
   readonly saml: SamlSignIn
   readonly signIns: Pick<SignIns, 'visitor'>
 }
@@ -60,16 +66,13 @@ const readJson = bodyParser({
 const finishBody = z.strictObject({ state: z.string(), response: z.string() })
 
 export function samlRoutes(api: Api, deps: SamlDeps & { readonly failures: FailureLimit }): void {
-  const { saml, arrivals, signIns, ways, isSecure, log } = deps
+  const { saml, signIns, ways, isSecure, log } = deps
 
   const browserOf = ({ req }: Context) => {
     if (ways().method !== 'saml') throw new AtelierError('SIGN_IN_OTHERWISE')
     return { headers: req.headers, secure: isSecure(req) }
   }
-  const logged = (error: unknown): never => {
-    log.warn({ reason: describeFailure(error) }, 'sign-in at the identity provider failed')
-    throw error
-  }
+  const logged = loggingFailure(log)
 
   api.addOpen(getMetadata, async ({ ctx }) => {
     browserOf(ctx)
@@ -101,9 +104,6 @@ export function samlRoutes(api: Api, deps: SamlDeps & { readonly failures: Failu
     ctx.append('Set-Cookie', saml.clear(attempt, browser.secure))
     const prove = () => saml.finish(attempt, body.response)
     const proof = await countingFailure(ctx, 'saml', deps, prove).catch(logged)
-    const arrival = describeArrival(ctx.req, 'saml', deps)
-    ctx.append('Set-Cookie', await arrivals.fromProvider(proof, arrival).catch(logged))
-    log.info({ user: proof.identity.user }, 'signed in at the identity provider')
-    return { status: 204 }
+    return signInFromProvider(ctx, 'saml', deps, proof)
   })
 }

@@ -32,7 +32,7 @@ export function withProvider(ways: SignInWays): SignInWays {
 }
 
 export interface SignInDeps {
-  readonly arrivals: Pick<Arrivals, 'asAccount' | 'fromProvider' | 'refused'>
+  readonly arrivals: Pick<Arrivals, 'asAccount' | 'fromProvider' | 'refused' | 'hasSignedInBefore'>
   readonly ways: () => SignInWays
   readonly isSecure: (request: IncomingMessage) => boolean
   readonly clientOf: (request: IncomingMessage) => { readonly address: string }

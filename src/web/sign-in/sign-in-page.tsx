@@ -22,7 +22,7 @@ export function SignInPage(): ReactNode {
   const { name, signInText, helpUrl } = useSite()
   const signIn = useSignIn()
   const { data: ways, error: unread, refetch } = useSignInWays()
-  const { error, variables: attempt, mutate } = signIn
+  const { error, variables: attempt, mutate, ahead } = signIn
   const working = signIn.isPending || signIn.isSuccess
   const history = useHistoryState<{ reason?: unknown } | null>()?.reason
   const [search] = useState(() => window.location.search)
@@ -49,7 +49,10 @@ export function SignInPage(): ReactNode {
           {signInText !== null && (
             <Text style={{ whiteSpace: 'pre-wrap', overflowWrap: 'anywhere' }}>{signInText}</Text>
           )}
-          <div role="status">{working && !isForm && <Loader size="sm" aria-hidden />}</div>
+          <div role="status">
+            {working && !isForm && <Loader size="sm" aria-hidden />}
+            {working && ahead !== undefined && <Text>{waitingText(ahead)}</Text>}
+          </div>
           {text !== null && <Text>{text}</Text>}
           {ways === undefined && unread !== null && !working && (
             <LoadProblem
@@ -88,6 +91,11 @@ export function SignInPage(): ReactNode {
       </Paper>
     </main>
   )
+}
+
+function waitingText(ahead: number): string {
+  if (ahead === 0) return 'Atelier is setting up your account.'
+  return `Many people are signing in for the first time. You are number ${ahead + 1} in the queue. Keep this page open.`
 }
 
 const RETRY_MS = 3000

@@ -1,7 +1,8 @@
 import { useMutation, type UseMutationResult } from '@tanstack/react-query'
-import { useEffect } from 'react'
+import { useEffect, useState } from 'react'
 import type { SamlReturn } from '../../api/sign-in/saml-return.ts'
 import type { SignInPrompt } from '../../api/sign-in/sign-in-prompt.ts'
+import type { SignInWait } from '../../api/sign-in/sign-in-wait.ts'
 import { ApiError, type Api } from '../api/api.ts'
 import { useServices } from '../api/services.tsx'
 import { readNext, rememberNext, takeNext } from './remembered-next.ts'
@@ -29,17 +30,28 @@ interface Elsewhere {
   readonly url: string
 }
 
-/** Signs in, automatically if the address contains a token or an answer of the provider, and opens the page that the user wanted. */
-export function useSignIn(): UseMutationResult<
-  Elsewhere | SignInPrompt | null,
-  Error,
-  SignInAttempt
-> {
+type Step = Elsewhere | SignInPrompt | null
+
+/**
+ * Signs in, automatically if the address contains a token or an answer of the provider, and opens the page that the user wanted.
+ * While a first sign-in waits for its turn, `ahead` is the number of earlier ones.
+ */
+export function useSignIn(): UseMutationResult<Step, Error, SignInAttempt> & {
+  readonly ahead: number | undefined
+} {
+  const [ahead, setAhead] = useState<number>()
   const { api, news } = useServices()
   const signIn = useMutation({
     mutationFn: async (attempt: SignInAttempt) => {
       const [path, body] = requestOf(attempt)
-      const elsewhere = await api.request<Elsewhere | SignInPrompt | null>('POST', path, { body })
+      setAhead(undefined)
+      let elsewhere = await api.request<Step | SignInWait>('POST', path, { body })
+      while (elsewhere !== null && 'ticket' in elsewhere) {
+        const { node, ticket } = elsewhere
+        setAhead(elsewhere.ahead)
+        const queue = `/sign-in/queue?node=${encodeURIComponent(node)}`
+        elsewhere = await api.request<SignInWait | null>('POST', queue, { body: { ticket } })
+      }
       // Otherwise a browser without the cookie would go to the provider and back for ever.
       if (attempt.by === 'provider' && elsewhere === null) await requireCookie(api)
       return elsewhere
@@ -73,7 +85,7 @@ export function useSignIn(): UseMutationResult<
     return () => window.removeEventListener('hashchange', read)
   }, [mutate])
 
-  return signIn
+  return { ...signIn, ahead }
 }
 
 let isEntering = false
@@ -86,9 +98,7 @@ function enter(): void {
 }
 
 /** True if an attempt has not signed in yet, because PAM needs more than the password. */
-export function isPrompt(
-  result: Elsewhere | SignInPrompt | null | undefined,
-): result is SignInPrompt {
+export function isPrompt(result: Step | undefined): result is SignInPrompt {
   return result !== undefined && result !== null && 'conversation' in result
 }
 
@@ -116,12 +126,12 @@ function requestOf(attempt: SignInAttempt): [path: string, body: object | undefi
       return [path, { user, conversation: of.conversation, answer }]
     }
     case 'proxy':
-      return ['/sign-in/proxied', undefined]
+      return ['/sign-in/proxied?queue=true', undefined]
     case 'provider': {
-      if ('answer' in attempt) return ['/sign-in/openid', { query: attempt.answer }]
+      if ('answer' in attempt) return ['/sign-in/openid?queue=true', { query: attempt.answer }]
       if ('saml' in attempt) {
         if ('problem' in attempt.saml) throw new Error(attempt.saml.problem)
-        return ['/sign-in/saml', attempt.saml]
+        return ['/sign-in/saml?queue=true', attempt.saml]
       }
       const { protocol, mayChange } = attempt
       const next = readNext()

@@ -4,6 +4,8 @@ import { signInFailures } from '../../api/sign-in/failure-limits.ts'
 import { meRoutes } from '../../api/sign-in/me.ts'
 import { passwordRoutes } from '../../api/sign-in/sign-in-password.ts'
 import { proxiedRoutes } from '../../api/sign-in/sign-in-proxied.ts'
+import { queueRoutes } from '../../api/sign-in/queued-sign-in.ts'
+import { SignInQueue } from '../../api/sign-in/sign-in-queue.ts'
 import { samlRoutes } from '../../api/sign-in/sign-in-saml.ts'
 import type { SignInWays } from '../../api/sign-in/sign-in-ways.ts'
 import { signInRoutes } from '../../api/sign-in/sign-in.ts'
@@ -120,6 +122,7 @@ export function wireSignIn(opened: OpenedNode, deps: SignInDeps) {
   })
   const signInLinks = new SignInLinks({ database })
   const terms = new Terms({ live, store: new PostgresAcceptedTerms({ database }) })
+  const queue = new SignInQueue()
   const wrongSecrets = new Tally(['sign-in', 'token'])
   const perMinute = () => live.config.api.sign_ins_per_minute
   const { failures, accountFailures } = signInFailures({ perMinute, clientOf, wrongSecrets, log })
@@ -143,35 +146,13 @@ export function wireSignIn(opened: OpenedNode, deps: SignInDeps) {
     pageKeys: new PageKeys({ clusterKey, signOuts, lifetimes }),
     routes(api: Api) {
       documentRoutes(api, { version, cookie })
-      signInRoutes(api, {
-        signInLinks,
-        openId,
-        openIdSignOut,
-        signIns,
-        failures,
-        audit,
-        arrivals,
-        ways,
-        isSecure,
-        clientOf,
-        log,
-      })
-      passwordRoutes(api, {
-        launcher,
-        tickets,
-        node,
-        apiForwarder,
-        isFromPeer,
-        failures,
-        accountFailures,
-        arrivals,
-        ways,
-        isSecure,
-        clientOf,
-        log,
-      })
-      proxiedRoutes(api, { proxiedUser, arrivals, ways, isSecure, clientOf, log })
-      samlRoutes(api, { saml, signIns, failures, arrivals, ways, isSecure, clientOf, log })
+      const shared = { arrivals, queue, node, failures, ways, isSecure, clientOf, log }
+      const forwarding = { apiForwarder, isFromPeer }
+      signInRoutes(api, { ...shared, signInLinks, openId, openIdSignOut, signIns, audit })
+      passwordRoutes(api, { ...shared, ...forwarding, launcher, tickets, accountFailures })
+      proxiedRoutes(api, { ...shared, proxiedUser })
+      samlRoutes(api, { ...shared, saml, signIns })
+      queueRoutes(api, { ...shared, ...forwarding })
       signOutRoutes(api, { signIns, isSecure, clientOf, audit })
       meRoutes(api, { host: node, live, version, ways, accounts, homeOf })
       siteRoutes(api, { live, terms, audit, clientOf })

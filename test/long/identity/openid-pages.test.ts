@@ -102,11 +102,13 @@ t.test('users sign in at an identity provider', async (t) => {
 
   await t.test('a browser that keeps no cookies is not sent in circles', async () => {
     await context.clearCookies()
-    await page.route('**/api/v1/sign-in/openid', (route) => route.fulfill({ status: 204 }))
+    await page.route('**/api/v1/sign-in/openid?queue=true', (route) =>
+      route.fulfill({ status: 204 }),
+    )
     await page.goto(`${address}/settings`)
     await signInAt(page, 'ann')
     await page.getByRole('alert').getByText('your browser did not keep the sign-in').waitFor()
-    await page.unroute('**/api/v1/sign-in/openid')
+    await page.unroute('**/api/v1/sign-in/openid?queue=true')
   })
 
   await t.test('the sign-in page says that the provider is away', async () => {

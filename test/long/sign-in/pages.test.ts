@@ -125,7 +125,7 @@ t.test('users sign in with user name and password', async (t) => {
         signOutUrl: null,
       }),
     )
-    await proxied.route('**/api/v1/sign-in/proxied', async (route) => {
+    await proxied.route('**/api/v1/sign-in/proxied?*', async (route) => {
       if (!signedIn) return refuse(route, 'NOT_SIGNED_IN')
       const { cookie } = await signInByPassword(address, account)
       return route.fulfill({ status: 204, headers: { 'set-cookie': `${cookie}; Path=/` } })

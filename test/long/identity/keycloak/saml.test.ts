@@ -72,7 +72,7 @@ t.test('users sign in at Keycloak by SAML', async (t) => {
   }
 
   await t.test('from one node to another, and the response works only once', async (t) => {
-    const sent = page.waitForRequest(`${address}/api/v1/sign-in/saml`)
+    const sent = page.waitForRequest(`${address}/api/v1/sign-in/saml?queue=true`)
     await signIn(ada, '/settings')
     await menu.waitFor()
     t.equal(page.url(), `${address}/settings`)
