@@ -19,7 +19,13 @@ const FULL: Effort = {
   clusterSizes: [3, 10, 30, 50],
   deaths: 10,
   quietSeconds: 12,
-  load: { sizes: [300, 3000], webSockets: 10_000, classSize: 100, idleSeconds: 30 },
+  load: {
+    sizes: [300, 3000],
+    webSockets: 10_000,
+    classSize: 100,
+    hallSizes: [30, 300],
+    idleSeconds: 30,
+  },
 }
 const QUICK: Effort = {
   rounds: 2,
@@ -35,7 +41,7 @@ const QUICK: Effort = {
   clusterSizes: [3, 10],
   deaths: 2,
   quietSeconds: 5,
-  load: { sizes: [30, 300], webSockets: 1000, classSize: 20, idleSeconds: 15 },
+  load: { sizes: [30, 300], webSockets: 1000, classSize: 20, hallSizes: [10, 30], idleSeconds: 15 },
 }
 
 const { values, positionals } = parseArgs({
@@ -68,7 +74,10 @@ process.stdout.on('error', () => process.exit(1))
 
 const isTerminal = process.stderr.isTTY
 const kept = await runCases({
-  cases: CASES.filter(({ name }) => positionals.length === 0 || positionals.includes(name)),
+  cases: CASES.filter(
+    ({ name, partOf }) =>
+      positionals.length === 0 || positionals.some((each) => each === name || each === partOf),
+  ),
   workplace,
   effort: values.quick === true ? QUICK : FULL,
   json: values.json === true,

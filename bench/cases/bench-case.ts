@@ -46,5 +46,7 @@ export interface BenchContext {
 /** A benchmark that can be selected by its name. */
 export interface BenchCase {
   readonly name: string
+  /** Another benchmark whose name selects this one too. */
+  readonly partOf?: string
   run(context: BenchContext): Promise<Result>
 }

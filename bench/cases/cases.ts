@@ -11,7 +11,7 @@ import { idleMemoryCase } from './idle-memory-case.ts'
 import { jobStartCase } from './job-start-case.ts'
 import { jobsHistoryCase } from './jobs-history-case.ts'
 import { jobsAtOnceCase } from './jobs-at-once-case.ts'
-import { loadCase } from './load-case.ts'
+import { lectureHallCase, loadCase } from './load-case.ts'
 import { routableCase } from './routable-case.ts'
 import { routingCase } from './routing-case.ts'
 import { sessionStartCase } from './session-start-case.ts'
@@ -79,5 +79,6 @@ export const CASES: readonly BenchCase[] = [
   routingCase,
   socketMemoryCase,
   gossipCase,
+  lectureHallCase,
   loadCase,
 ]

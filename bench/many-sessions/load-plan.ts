@@ -5,6 +5,8 @@ export interface LoadPlan {
   readonly webSockets: number
   /** The number of users who start a session at the same moment. */
   readonly classSize: number
+  /** The two numbers of students who sign in for the first time at the same moment. */
+  readonly hallSizes: readonly [number, number]
   /** The length of each idle measurement. */
   readonly idleSeconds: number
 }

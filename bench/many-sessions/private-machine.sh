@@ -2,8 +2,9 @@
 # Prepares new network and mount namespaces, and becomes the command after $1. $1 is a folder with
 # files for /etc and /usr/local/bin.
 set -eu
-# A mount of single files would disappear when useradd replaces them outside.
-mount -t overlay overlay -o "lowerdir=$1/etc:/etc" /etc
+# A mount of single files would disappear when useradd replaces them outside. New accounts go to $1/etc.
+mkdir "$1/etc-work"
+mount -t overlay overlay -o "lowerdir=/etc,upperdir=$1/etc,workdir=$1/etc-work" /etc
 mount -t overlay overlay -o "lowerdir=$1/bin:/usr/local/bin" /usr/local/bin
 shift
 ip link set lo up

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { parseStat } from '../../src/system/proc-stat.ts'
 import { type ProcessReading, readProcess, type Service, SERVICES } from './process-reading.ts'
-import { metric, type ThreeNodes } from './three-nodes.ts'
+import { metric, type PrivateCluster } from './private-cluster.ts'
 
 /** The state of the cluster at one moment. Figures are sums over the servers, but the delay is the longest one. */
 export interface Reading extends Readonly<Record<Service, ProcessReading>> {
@@ -13,7 +13,7 @@ export interface Reading extends Readonly<Record<Service, ProcessReading>> {
 
 /** Reads the cluster. With `collect`, all processes collect their garbage first. */
 export async function readCluster(
-  cluster: ThreeNodes,
+  cluster: PrivateCluster,
   how: 'collect' | 'look' = 'look',
 ): Promise<Reading> {
   const statements = await sumOfMetric(cluster, 'atelier_database_statement_duration_seconds_count')
@@ -32,7 +32,7 @@ export async function readCluster(
 }
 
 /** Returns the sum of a metric over all nodes. */
-export async function sumOfMetric({ servers }: ThreeNodes, name: string): Promise<number> {
+export async function sumOfMetric({ servers }: PrivateCluster, name: string): Promise<number> {
   const values = await Promise.all(servers.map((server) => metric(server, name)))
   return values.reduce((sum, value) => sum + value, 0)
 }

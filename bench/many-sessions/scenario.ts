@@ -7,7 +7,7 @@ import { accountNames, type LoadPlan, SESSIONS_PER_USER } from './load-plan.ts'
 import type { AtSize, LoadMeasurements, Rest } from './load-result.ts'
 import { Person, refusals } from './person.ts'
 import { readCluster, sumOfMetric } from './readings.ts'
-import type { ThreeNodes } from './three-nodes.ts'
+import type { PrivateCluster } from './private-cluster.ts'
 
 /** The number of people who start or stop sessions at the same time. */
 const AT_ONCE = 6
@@ -15,7 +15,7 @@ const AT_ONCE = 6
 const PATIENCE_MS = 150_000
 
 interface ScenarioDeps {
-  readonly cluster: ThreeNodes
+  readonly cluster: PrivateCluster
   readonly plan: LoadPlan
   readonly say: (text: string) => void
 }

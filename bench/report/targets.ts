@@ -203,6 +203,27 @@ const TARGETS: readonly Target[] = [
     value: figure('class started after'),
     holds: (value) => value <= 60,
   },
+  {
+    target: 'a lecture hall: no student gets an error',
+    benchmark: 'lecture-hall',
+    unit: 'errors',
+    value: figure('errors'),
+    holds: (value) => value === 0,
+  },
+  {
+    target: 'a lecture hall: the time grows no faster than the class',
+    benchmark: 'lecture-hall',
+    unit: 'x',
+    value: figure('growth of the time per student'),
+    holds: (value) => value <= 1,
+  },
+  {
+    target: 'a lecture hall: no request stays open for a minute',
+    benchmark: 'lecture-hall',
+    unit: 's',
+    value: figure('longest request'),
+    holds: (value) => value < 60,
+  },
 ]
 
 /** Compares the results with the targets that apply to them. */

@@ -63,7 +63,13 @@ t.test('a growing cost and leaked descriptors miss their targets', async (t) => 
 })
 
 t.test('names everything that a machine lacks', async (t) => {
-  const plan = { sizes: [300, 3000], webSockets: 10_000, classSize: 100, idleSeconds: 30 } as const
+  const plan = {
+    sizes: [300, 3000],
+    webSockets: 10_000,
+    classSize: 100,
+    hallSizes: [30, 300],
+    idleSeconds: 30,
+  } as const
   const enough = { isRoot: true, memoryBytes: 2 ** 34, pids: 30_000, descriptors: 20_000 }
   t.strictSame(whatIsLacking(plan, enough), [])
   const little = { isRoot: false, memoryBytes: 2 ** 30, pids: 4000, descriptors: 1024 }

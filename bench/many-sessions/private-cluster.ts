@@ -8,7 +8,6 @@ import { EmbeddedPostgres } from '../../src/database/embedded/embedded.ts'
 import { misbehavingIde } from '../../test/fixtures/sessions/misbehaving-ide.ts'
 import { silent } from '../../test/fixtures/silent-log.ts'
 import { until } from '../../test/fixtures/until.ts'
-import { SERVERS } from './load-plan.ts'
 import { OWN_PROCESSES, SERVICE_ACCOUNT, sourceFile } from './private-machine.ts'
 
 const MAIN = fileURLToPath(new URL('../../src/main.js', import.meta.url))
@@ -23,15 +22,19 @@ export interface Server {
 }
 
 /** A running cluster. It ends with the private machine. */
-export interface ThreeNodes {
+export interface PrivateCluster {
   readonly servers: readonly Server[]
   readonly postgresPid: number
   /** With this secret, a client can sign in as any user. */
   readonly proxySecret: string
 }
 
-/** Starts Postgres and three servers. Each server sees only its own processes, as on its own machine. */
-export async function startThreeNodes(directory: string): Promise<ThreeNodes> {
+/** Starts Postgres and these servers. Each server sees only its own processes, as on its own machine. */
+export async function startCluster(
+  directory: string,
+  names: readonly string[],
+  settings: object = {},
+): Promise<PrivateCluster> {
   const postgres = await new EmbeddedPostgres({
     directory: join(directory, 'postgres'),
     log: silent,
@@ -61,8 +64,9 @@ export async function startThreeNodes(directory: string): Promise<ThreeNodes> {
     ides: { directory: ides.directory, install: false, keep_notebook_output: false },
     // Nodes ask an IDE whether it is busy after half of this time without use. That is the costliest idle state.
     sessions: { idle_after_seconds: 30 },
+    ...settings,
   }
-  const servers = SERVERS.map((name, index) => ({
+  const servers = names.map((name, index) => ({
     name,
     directory: join(directory, name),
     port: 8001 + index,
