@@ -12,6 +12,7 @@ import { jobStartCase } from './job-start-case.ts'
 import { jobsHistoryCase } from './jobs-history-case.ts'
 import { jobsAtOnceCase } from './jobs-at-once-case.ts'
 import { lectureHallCase, loadCase } from './load-case.ts'
+import { restartCase } from './restart-case.ts'
 import { routableCase } from './routable-case.ts'
 import { routingCase } from './routing-case.ts'
 import { sessionStartCase } from './session-start-case.ts'
@@ -79,6 +80,7 @@ export const CASES: readonly BenchCase[] = [
   routingCase,
   socketMemoryCase,
   gossipCase,
+  restartCase,
   lectureHallCase,
   loadCase,
 ]

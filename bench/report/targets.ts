@@ -204,6 +204,13 @@ const TARGETS: readonly Target[] = [
     holds: (value) => value <= 60,
   },
   {
+    target: 'restart of a node: a running session answers in half the time of 0.4.0',
+    benchmark: 'restart',
+    unit: 'x',
+    value: figure('time compared with the last release'),
+    holds: (value) => value <= 0.5,
+  },
+  {
     target: 'a lecture hall: no student gets an error',
     benchmark: 'lecture-hall',
     unit: 'errors',

@@ -17,7 +17,7 @@ import {
 } from '../../fixtures/identity/identity-provider.ts'
 import { begin, finish } from '../../fixtures/identity/openid-steps.ts'
 
-/** Twice the failures that one address may have in a minute. */
+const FAILURES_PER_MINUTE = 12
 const CLASS_SIZE = 60
 
 t.test('first sign-ins wait for their turn', async (t) => {
@@ -44,6 +44,7 @@ t.test('first sign-ins wait for their turn', async (t) => {
         openid_scopes: ['openid', 'profile', 'groups'],
         required_group: 'students',
       },
+      api: { sign_ins_per_minute: FAILURES_PER_MINUTE },
       launcher: { account_program: program },
     },
   })
