@@ -112,6 +112,8 @@ t.test('a tab on a laptop that sleeps', async (t) => {
     const [, cutOff] = await untilUnsaved(home, 'n.ipynb', 'was stopped')
     t.match(cutOff?.text, /^second\n.*was stopped while this cell was running/s)
     await page.getByRole('button', { name: 'Start again' }).click()
+    // The next dialog opens only after this one has closed, and stays until the session runs.
+    await user.untilState(session.id, 'Active')
     await page.getByRole('dialog').waitFor({ state: 'detached' })
   })
 
