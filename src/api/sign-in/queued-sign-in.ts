@@ -4,7 +4,7 @@ import type { Api } from '../api.ts'
 import { atFirstNode, FIRST_NODE, type FirstNodeDeps } from './at-first-node.ts'
 import { INTERRUPTED, type SignInQueue } from './sign-in-queue.ts'
 import { signInWait } from './sign-in-wait.ts'
-import type { SignInDeps } from './sign-in-ways.ts'
+import { SIGNED_IN, type SignInDeps } from './sign-in-ways.ts'
 
 export interface QueueDeps extends SignInDeps {
   readonly queue: SignInQueue
@@ -23,7 +23,7 @@ export const MAY_QUEUE = {
       ),
   },
   responses: {
-    204: { description: 'Signed in.', headers: { 'Set-Cookie': 'The sign-in cookie.' } },
+    ...SIGNED_IN,
     202: { description: 'Not signed in yet: the account is being set up.', body: signInWait },
   },
 } as const

@@ -7,8 +7,7 @@ import type { Api } from '../api.ts'
 import type { FailureLimit } from '../rate-limit.ts'
 import { atFirstNode, FIRST_NODE, type FirstNodeDeps } from './at-first-node.ts'
 import { signInPrompt } from './sign-in-prompt.ts'
-import { describeArrival, type SignInDeps } from './sign-in-ways.ts'
-import { SIGNED_IN } from './sign-in.ts'
+import { describeArrival, SIGNED_IN, type SignInDeps } from './sign-in-ways.ts'
 
 export interface PasswordDeps extends SignInDeps, FirstNodeDeps {
   readonly launcher: Pick<Launcher, 'authenticate' | 'answerPrompt'>

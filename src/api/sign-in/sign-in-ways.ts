@@ -31,6 +31,11 @@ export function withProvider(ways: SignInWays): SignInWays {
   return { ...ways, signOutUrl: `/api/v1${PROVIDER_SIGN_OUT}` }
 }
 
+/** The response of a successful sign-in. */
+export const SIGNED_IN = {
+  204: { description: 'Signed in.', headers: { 'Set-Cookie': 'The sign-in cookie.' } },
+} as const
+
 export interface SignInDeps {
   readonly arrivals: Pick<Arrivals, 'asAccount' | 'fromProvider' | 'refused' | 'hasSignedInBefore'>
   readonly ways: () => SignInWays

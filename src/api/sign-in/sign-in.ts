@@ -5,7 +5,7 @@ import { ownCommand } from '../../system/own-command.ts'
 import type { Api } from '../api.ts'
 import type { FailureLimit } from '../rate-limit.ts'
 import { type OpenIdDeps, openIdRoutes } from './sign-in-openid.ts'
-import { describeArrival, waysResponse, withProvider } from './sign-in-ways.ts'
+import { describeArrival, SIGNED_IN, waysResponse, withProvider } from './sign-in-ways.ts'
 import { openIdSignOutRoutes } from './sign-out-openid.ts'
 
 /** Dependencies of sign-in with a link, and at an identity provider. */
@@ -14,11 +14,6 @@ export interface LinkDeps extends Omit<OpenIdDeps, 'failures'> {
 }
 
 const signInBody = z.strictObject({ token: z.string().min(1).max(200) }).meta({ id: 'SignIn' })
-
-/** The response of a successful sign-in. */
-export const SIGNED_IN = {
-  204: { description: 'Signed in.', headers: { 'Set-Cookie': 'The sign-in cookie.' } },
-} as const
 
 /**
  * Routes for the sign-in method and for one-time links. Links work for users if the method is

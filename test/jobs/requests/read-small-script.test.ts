@@ -1,9 +1,11 @@
 import { randomBytes } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { Readable } from 'node:stream'
 import { execa } from 'execa'
 import t from 'tap'
 import type { RunAs } from '../../../src/ides/environments/versions.ts'
+import { readHead } from '../../../src/jobs/requests/read-script.ts'
 import { readSmallScript } from '../../../src/jobs/requests/read-small-script.ts'
 import { TEXT_BYTES } from '../../../src/jobs/requests/submitted-text.ts'
 
@@ -27,4 +29,26 @@ t.test('returns nothing unless it has read the whole file', async (t) => {
   t.equal(await readSmallScript(cut, 'ann', join(folder, 'small')), undefined, 'cut output')
   const failing: RunAs = () => Promise.reject(new Error('The disk is full.'))
   t.equal(await readSmallScript(failing, 'ann', join(folder, 'small')), undefined, 'no shell')
+})
+
+t.test('a submission asks the file server only for what the shell has not read', async (t) => {
+  const folder = t.testdir({ small: 'from the shell' })
+  const files = {
+    readSmall: (user: string, path: string) => readSmallScript(runAs, user, path),
+    open: async () => ({ body: Readable.from([Buffer.from('from the server')]) }),
+  }
+  const wanted = {
+    user: 'ann',
+    bytes: 12,
+    patience: 2 ** 30,
+    need: 'glance',
+    retries: false,
+  } as const
+  for (const [name, head] of [
+    ['small', 'from the she'],
+    ['other', 'from the ser'],
+  ] as const) {
+    const read = await readHead(files, { ...wanted, path: join(folder, name) })
+    t.strictSame(read, { kind: 'read', head: Buffer.from(head) })
+  }
 })

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto'
+import { EventEmitter, once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
@@ -92,12 +93,12 @@ t.test('first sign-ins wait for their turn', async (t) => {
   await t.test('the page shows the position, and then opens', async (t) => {
     const user = newStudent()
     const { page, screenshot } = await openBrowser(t)
-    let isCrowded = true
+    const checked = new EventEmitter()
+    const isChecked = once(checked, 'done')
+    let polls = 0
     await page.route('**/api/v1/sign-in/queue?*', async (route) => {
-      if (!isCrowded) return route.continue()
+      if (++polls > 1) return isChecked.then(() => route.continue())
       const { ticket } = route.request().postDataJSON() as SignInWait
-      // The page continues at once, so only this response can make it wait.
-      await page.waitForTimeout(200)
       return json(route, 202, { node: nodes[0]?.name, ticket, ahead: 41 })
     })
     await page.goto(`${one}/settings`)
@@ -107,7 +108,7 @@ t.test('first sign-ins wait for their turn', async (t) => {
     await complete()
     letThrough(user)
     await checkPage(t, { screenshot, page, name: 'sign-in-queue', complete })
-    isCrowded = false
+    checked.emit('done')
     await page.getByRole('heading', { name: 'Settings', exact: true }).waitFor()
   })
 })
