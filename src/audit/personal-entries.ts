@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { namedTable } from '../config/keys.ts'
 import type { AuditEntry } from './audit-entry.ts'
 import type { AuditAction, Detail } from './audit-event.ts'
 import { allEntries, type AuditStore } from './audit-store.ts'
@@ -13,6 +14,7 @@ export const NAMING_ACTIONS: readonly AuditAction[] = [
   'user.released',
   'admin.request',
   'audit.omitted',
+  'config.reloaded',
   'sign-in.refusals-omitted',
 ]
 const NAMING_DETAILS = new Set([
@@ -123,9 +125,16 @@ export function erasedEntry(
     `(?<![\\w.-])${name.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&')}(?![.-]?\\w)`,
     'gi',
   )
+  const table = namedTable('limits', name)
+  const hideLimits = (key: string) =>
+    key.startsWith(`${table}.`) || key.startsWith(`${table} (`)
+      ? namedTable('limits', pseudonym) + key.slice(table.length)
+      : key
   const kept = Object.entries(entry.user === name ? {} : entry.details).map(([field, value]) => {
     if (TYPED_DETAILS.has(field) && typeof value === 'string')
       return [field, value.replaceAll(asWord, pseudonym)] as const
+    if (field === 'changed' && typeof value === 'object' && value)
+      return [field, value.map(hideLimits)] as const
     if (!NAMING_DETAILS.has(field)) return [field, value] as const
     return [field, typeof value === 'object' && value ? value.map(hide) : hide(value)] as const
   })

@@ -61,6 +61,11 @@ export function valueOf(config: Config, { table, key, named }: ConfigKey): unkno
   return byName.length === 0 ? undefined : Object.fromEntries(byName)
 }
 
+/** Returns the header of a named table without its brackets, such as `limits."@staff"`. */
+export function namedTable(table: string, name: string): string {
+  return `${table}.${/^[\w-]+$/.test(name) ? name : JSON.stringify(name)}`
+}
+
 function tableIn(values: object, name: string): object {
   const table = within(values, name)
   return typeof table === 'object' && table !== null ? table : {}

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { type Config, ConfigError } from '../config.ts'
 import { withoutCredentials } from './database-url.ts'
-import { configKeys, valueOf, type ConfigKey } from './keys.ts'
+import { configKeys, namedTable, valueOf, type ConfigKey } from './keys.ts'
 import { configSchema } from './schema.ts'
 
 /** The result of reading the configuration while the program runs. */
@@ -43,9 +43,56 @@ export function planReload(present: Config, next: Config): Reload {
   }
   return {
     config: data,
-    changed: changed.map(({ name }) => name),
-    needRestart: differing.filter((key) => !applies(key)).map(({ name }) => name),
+    changed: nameChanges(changed, present, next),
+    needRestart: nameChanges(
+      differing.filter((key) => !applies(key)),
+      present,
+      next,
+    ),
   }
+}
+
+/** Returns what the administrator has edited, given the keys that differ. */
+function nameChanges(keys: readonly ConfigKey[], present: Config, next: Config): readonly string[] {
+  const tables = new Set(keys.filter(({ named }) => named).map(({ table }) => table))
+  return [
+    ...keys.filter(({ named }) => !named).map(({ name }) => name),
+    ...[...tables].flatMap((table) =>
+      nameTableChanges(
+        keys.filter((key) => key.named && key.table === table),
+        present,
+        next,
+      ),
+    ),
+  ]
+}
+
+/** Returns the edits among the tables of one kind, such as `limits`. `keys` all belong to that kind. */
+function nameTableChanges(
+  keys: readonly ConfigKey[],
+  present: Config,
+  next: Config,
+): readonly string[] {
+  const [first] = keys
+  if (first === undefined) return []
+  const values = (config: Config, key: ConfigKey) =>
+    new Map(Object.entries(valueOf(config, key) ?? {}))
+  const before = [...values(present, first).keys()]
+  const after = [...values(next, first).keys()]
+  const keptBefore = before.filter((name) => after.includes(name))
+  const keptAfter = after.filter((name) => before.includes(name))
+  const only = (names: readonly string[], what: string) =>
+    names
+      .filter((name) => !keptBefore.includes(name))
+      .map((name) => `${namedTable(first.table, name)} (${what})`)
+  const edited = keys.flatMap((key) => {
+    const [old, now] = [values(present, key), values(next, key)]
+    return keptAfter
+      .filter((name) => !isDeepStrictEqual(old.get(name), now.get(name)))
+      .map((name) => `${namedTable(key.table, name)}.${key.key}`)
+  })
+  const reordered = isDeepStrictEqual(keptBefore, keptAfter) ? [] : [`${first.table} (order)`]
+  return [...edited, ...only(after, 'added'), ...only(before, 'removed'), ...reordered]
 }
 
 /** Returns the configuration with another value of one key; undefined if that makes it invalid. */

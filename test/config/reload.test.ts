@@ -61,3 +61,20 @@ t.test('the outcome of a reload has the names of keys, and no values or messages
     { mistakes: 1 },
   ])
 })
+
+t.test('a reload names only what has changed in named tables', async (t) => {
+  const changes = (before: string[], after: string[]) =>
+    planReload(config(...before), config(...after)).changed
+  const [ada, staff] = ['limits.ada.cpus=2', 'limits."@staff".cpus=4']
+  t.strictSame(changes([ada], [ada, staff, 'log.level=debug']), [
+    'log.level',
+    'limits."@staff" (added)',
+  ])
+  t.strictSame(changes([], [ada]), ['limits.ada (added)'])
+  t.strictSame(changes([ada, staff], [staff]), ['limits.ada (removed)'])
+  t.strictSame(
+    changes([ada, staff], [ada, 'limits."@staff".cpus=8', 'limits.ada.jobs=1']).toSorted(),
+    ['limits."@staff".cpus', 'limits.ada.jobs'],
+  )
+  t.strictSame(changes([ada, staff], [staff, ada]), ['limits (order)'])
+})

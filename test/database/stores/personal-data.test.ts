@@ -171,6 +171,8 @@ t.test('an erasure leaves no trace, and keeps the sums and the audit chain', asy
     update atelier.jobs set text_digest = 'd'`)
   for (const details of [{ member: 'lena' }, { search: 'Lena, or lena' }])
     await record({ action: 'admin.request', actor: 'boss', details })
+  const changed = ['limits.lena.cpus', 'limits.lena (added)']
+  await record({ action: 'config.reloaded', details: { changed } })
   const before = await entriesOf(db)
   const pseudonym = await data.eraseUser('lena', BY)
   const traces = '[Ll]ena|SECRET|192.0.2.77'
