@@ -10,7 +10,8 @@ import type { SignIns } from './sign-ins.ts'
 import type { KnownUsers } from './users/known-users.ts'
 import type { FirstRefresh, ProviderStore } from './users/provider-store.ts'
 import type { UserAccess } from './users/user-access.ts'
-import { BY_OPERATOR, OPERATOR, type ProviderPerson, REFUSALS, userFor } from './users/user.ts'
+import { OPERATOR } from './users/operator.ts'
+import { BY_OPERATOR, type ProviderPerson, REFUSALS, userFor } from './users/user.ts'
 
 /** How a browser has proven who its user is. */
 export interface Arrival {

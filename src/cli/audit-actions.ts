@@ -4,6 +4,7 @@ import { auditExport, type EXPORT_TYPES } from '../api/admin/audit-export.ts'
 import type { Anchor } from '../audit/audit-entry.ts'
 import { allEntries, type AuditFilter } from '../audit/audit-store.ts'
 import { detailTexts } from '../audit/audit-text.ts'
+import { displayName } from '../auth/users/operator.ts'
 import { type ChainKey, chainKey } from '../audit/chain.ts'
 import { Spool } from '../audit/spool.ts'
 import { problemSentence, restoreSentence, type Verdict, verifyChain } from '../audit/verify.ts'
@@ -38,7 +39,7 @@ export async function listAudit(
     String(entry.number),
     formatTime(entry.at),
     ...[entry.action, entry.user, entry.actor, entry.address].map((text) =>
-      visibleText(text ?? '-'),
+      visibleText(displayName(text ?? '-')),
     ),
     detailTexts(entry)
       .map(([name, text]) => `${name}=${/[\s"=]/.test(text) ? JSON.stringify(text) : text}`)

@@ -72,40 +72,51 @@ export function atelierProgram(context: CliContext): Command {
     .version(context.version)
     .addHelpText('after', WORDS)
   const own = (command: Command) => withOwnUmask(command, context)
-  const commands = [
-    own(startCommand(context)),
-    own(setupCommand(context)),
-    sessionCommand(context),
-    jobCommand(context),
-    scheduleCommand(context),
-    teamCommand(context),
-    ...sshCommands(context),
-    ...loginCommands(context),
-    ideCommand(context),
-    own(appCommand(context)),
-    versionsCommand(context),
-    signInCommand(context),
-    tokenCommand(context),
-    secretCommand(context),
-    credentialCommand(context),
-    configCommand(context),
-    own(doctorCommand(context)),
-    own(backupCommand(context)),
-    own(restoreCommand(context)),
-    own(clusterCommand(context)),
-    own(nodeCommand(context)),
-    userCommand(context),
-    usageCommand(context),
-    imageCommand(context),
-    noticeCommand(context),
-    auditCommand(context),
-    metricsCommand(context),
-    mailCommand(context),
-    own(launcherCommand(context)),
-    own(nginxCommand(context)),
-    own(pamCommand(context)),
-    own(pluginCommand(context)),
-    completionCommand(context, () => program),
-  ]
+  const groups = {
+    'For users:': [
+      sessionCommand(context),
+      jobCommand(context),
+      scheduleCommand(context),
+      teamCommand(context),
+      secretCommand(context),
+      credentialCommand(context),
+      versionsCommand(context),
+      tokenCommand(context),
+      completionCommand(context, () => program),
+    ],
+    'For users on their own computer:': [...loginCommands(context), ...sshCommands(context)],
+    'For administrators, to install:': [
+      own(setupCommand(context)),
+      own(startCommand(context)),
+      configCommand(context),
+      ideCommand(context),
+      imageCommand(context),
+      own(appCommand(context)),
+      own(pamCommand(context)),
+      mailCommand(context),
+      own(clusterCommand(context)),
+    ],
+    'For administrators, to operate:': [
+      own(doctorCommand(context)),
+      own(nodeCommand(context)),
+      userCommand(context),
+      signInCommand(context),
+      noticeCommand(context),
+      usageCommand(context),
+      auditCommand(context),
+      metricsCommand(context),
+      own(backupCommand(context)),
+      own(restoreCommand(context)),
+    ],
+    'For services, which systemd or Atelier starts:': [
+      own(launcherCommand(context)),
+      own(nginxCommand(context)),
+      own(pluginCommand(context)),
+    ],
+  }
+  const commands = Object.entries(groups).flatMap(([heading, members]) =>
+    members.map((command) => command.helpGroup(heading)),
+  )
+  program.commandsGroup('For users:').helpCommand(true)
   return withCommands(program, commands, context, withHint)
 }

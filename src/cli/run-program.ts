@@ -2,6 +2,7 @@ import { type Command, CommanderError } from 'commander'
 import { ownCommand } from '../system/own-command.ts'
 import type { CliContext, Output } from './context.ts'
 import { asFailure, CommandFailure, EXIT, ExitWith, describeError } from './failure.ts'
+import { nameFlags } from './name-flags.ts'
 
 /** Improves commander's message about an invalid command line. */
 type Hint = (command: Command, said: string) => string
@@ -38,21 +39,40 @@ export async function runProgram(
   { stderr }: CliContext,
   args: readonly string[],
 ): Promise<number> {
+  let command = program
+  program.hook('preAction', (_program, called) => void (command = called))
   try {
     await program.parseAsync(args, { from: 'user' })
     return EXIT.ok
   } catch (error) {
-    return reportFailure(error, stderr, args.includes('--json'))
+    return reportFailure(withFlags(error, command), stderr, args.includes('--json'))
   }
+}
+
+/** Returns an error of the API with flags instead of the fields of the request. */
+function withFlags(error: unknown, command: Command): unknown {
+  if (!(error instanceof CommandFailure) || error instanceof UsageError) return error
+  return new CommandFailure(error.code, nameFlags(error.message, command))
 }
 
 class UsageError extends CommandFailure {
   constructor(command: Command, error: CommanderError, withHint: Hint) {
     const said = error.message.replace(/^error: |\.$/g, '').replaceAll('\n', ' ')
     const help = `${pathOf(command)} --help`.replace(/^atelier /, '')
-    super('USAGE', `${withHint(command, said)}. See: ${ownCommand(help)}`)
+    super(
+      'USAGE',
+      `${dashesHint(command, said) ?? withHint(command, said)}. See: ${ownCommand(help)}`,
+    )
     this.name = 'UsageError'
   }
+}
+
+/** Explains `--` if an unknown option may be meant for the program that the command runs. */
+function dashesHint(command: Command, message: string): string | undefined {
+  const [, flag] = /^unknown option '(.*?)'/.exec(message) ?? []
+  const last = command.registeredArguments.at(-1)?.name() ?? ''
+  if (flag === undefined || !['arguments', 'command'].includes(last)) return undefined
+  return `${message}. If it is for your program, put -- before the program's arguments: -- ${flag}`
 }
 
 /** Returns the words that call a command, such as `atelier session list`. */

@@ -1,4 +1,5 @@
-import { BY_OPERATOR, OPERATOR } from '../auth/users/user.ts'
+import { OPERATOR } from '../auth/users/operator.ts'
+import { BY_OPERATOR } from '../auth/users/user.ts'
 import type { Config } from '../config.ts'
 import { AtelierError } from '../errors.ts'
 import type { Log } from '../log.ts'

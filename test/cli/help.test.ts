@@ -45,6 +45,14 @@ t.test('the help of every command has a description and valid examples', async (
   }
 })
 
+t.test('the help lists each command under the readers who need it', async (t) => {
+  const { stdout } = await run('--help')
+  const headings = stdout.match(/^(For .*|Commands):$/gm)
+  t.equal(headings?.length, 5)
+  t.notMatch(stdout, /^Commands:/m)
+  t.match(stdout, /For users:\n {2}session [^]*For administrators, to operate:\n {2}doctor /)
+})
+
 t.test('every command that prints a result has the option --json', (t) => {
   for (const command of leaves(atelierProgram(testContext()))) {
     const path = pathOf(command)
@@ -75,6 +83,11 @@ t.test('an invalid command line prints one error line and exits with code 2', as
     [['sign-in', 'now'], /too many arguments/],
     [['stop'], /unknown command 'stop'\. .* with: systemctl stop atelier\. See: /],
     [['status'], /'status'\. See the state of all nodes with: npm run atelier -- node list\. /],
+    [
+      ['job', 'submit', 'x.py', '--epochs', '3'],
+      /put -- before the program's arguments: -- --epochs\. /,
+    ],
+    [['schedule', 'create', '--cron', '@daily', 'x.py', '--port', '3'], /: -- --port\. /],
     [['start', '--port', '80'], /'--port'\. .* add: --set server\.port=VALUE\. See: /],
   ]
   for (const [args, says] of cases) {

@@ -6,6 +6,7 @@ import type { Task } from '../../system/task.ts'
 import type { AccountCache, AccountAdmission } from '../account-access.ts'
 import { UNCONFIRMED, whyUnconfirmed } from './confirmations.ts'
 import type { KnownUsers } from './known-users.ts'
+import { OPERATOR } from './operator.ts'
 import {
   claimsEnd,
   isFormerName,
@@ -14,7 +15,6 @@ import {
   NO_ACCOUNT,
   type Obstacle,
   findObstacle,
-  OPERATOR,
   REFUSALS,
   type User,
 } from './user.ts'

@@ -2,12 +2,6 @@ import { isRespelled } from '../../system/accounts/linux-name.ts'
 import { ownCommand } from '../../system/own-command.ts'
 
 /**
- * The name under which commands on the server itself manage users. No account can have it, and only a sign-in link
- * leads to it, which needs write access to the database.
- */
-export const OPERATOR = ':root'
-
-/**
  * The beginning of a link's token and of a sign-in's id, if a command on the server acts for another user. Random
  * tokens and ids have no dot, and a hash or signature covers both, so a client can neither add nor remove it.
  */

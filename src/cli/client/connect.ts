@@ -1,5 +1,5 @@
 import { readSessionBearer } from '../../auth/bearer.ts'
-import { OPERATOR } from '../../auth/users/user.ts'
+import { OPERATOR } from '../../auth/users/operator.ts'
 import { ApiClient } from './api-client.ts'
 import type { ConfigOptions } from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'

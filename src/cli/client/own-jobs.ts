@@ -1,13 +1,19 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
+import { jobOutcome } from '../../jobs/job-outcome.ts'
 import { jobTask } from '../../launcher/job-array.ts'
 import type { JobTask } from '../../launcher/service/job.ts'
+import { formatTime } from '../../system/formats/format-time.ts'
+import { ownCommand } from '../../system/own-command.ts'
 import { CommandFailure } from '../failure.ts'
 import { ApiCalls } from './api-calls.ts'
+import { ambiguity, findNamed } from './find-named.ts'
 import type { Outage } from './outage.ts'
 
 const POLL_MS = 300
+/** How many jobs that contain a text are searched for a name or the beginning of an id. */
+const MAX_SEARCHED = 1000
 /** The states that are final for a waiting command. A lost job may return, but no one knows when. */
 const SETTLED = new Set(['Finished', 'Failed', 'Killed', 'Canceled', 'Lost'])
 
@@ -74,6 +80,8 @@ interface WantedJobs {
   readonly state?: string
   readonly failed?: 'true'
   readonly user?: string
+  /** Text in the name, script or id. */
+  readonly q?: string
   readonly limit: number
 }
 
@@ -112,6 +120,26 @@ export class OwnJobs extends ApiCalls {
     return jobBody.parse(await this.client.request('GET', `/api/v1/jobs/${encodeURIComponent(id)}`))
   }
 
+  /**
+   * Calls `action` with the id of the job that a user means by an id, a name or the beginning of an id. It tries the text as
+   * an id first, because that needs no right to list jobs, and also finds those of other users.
+   */
+  async withId<T>(text: string, action: (id: string) => Promise<T>): Promise<T> {
+    try {
+      return await action(text)
+    } catch (error) {
+      if (!(error instanceof CommandFailure) || error.code !== 'JOB_NOT_FOUND') throw error
+      const { id } = await this.#search(text)
+      if (id === text) throw error
+      return action(id)
+    }
+  }
+
+  /** Returns the job that a user means; see `withId`. */
+  async find(text: string): Promise<OwnJob> {
+    return this.withId(text, (id) => this.get(id))
+  }
+
   /** Stops a job, which may take a moment to end. */
   async stop({ id }: Pick<OwnJob, 'id'>, force: boolean): Promise<OwnJob> {
     const path = `/api/v1/jobs/${encodeURIComponent(id)}/stop`
@@ -144,6 +172,28 @@ export class OwnJobs extends ApiCalls {
       if (job !== undefined && SETTLED.has(job.state)) return job
       await delay(POLL_MS, undefined, { signal })
     }
+  }
+
+  async #search(text: string): Promise<OwnJob> {
+    const candidates = await this.list({ q: text, limit: MAX_SEARCHED })
+    const matches = findNamed(candidates, text)
+    if (matches.length > 1) {
+      throw ambiguity('job', text, {
+        matches,
+        describe: (job) => `${formatTime(job.createdAt)}  ${jobOutcome(job)}`,
+      })
+    }
+    const hint = `To see your jobs, run: ${ownCommand('job list')}`
+    if (candidates.length === MAX_SEARCHED) {
+      throw new CommandFailure(
+        'JOB_AMBIGUOUS',
+        `Too many jobs contain ${text}, so use an id. ${hint}`,
+      )
+    }
+    const [job] = matches
+    if (job === undefined)
+      throw new CommandFailure('JOB_NOT_FOUND', `There is no job ${text}. ${hint}`)
+    return job
   }
 
   async #post(path: string, body?: object): Promise<OwnJob> {

@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { ownCommand } from '../../system/own-command.ts'
 import { CommandFailure } from '../failure.ts'
 import { ApiCalls } from './api-calls.ts'
+import { ambiguity, findNamed } from './find-named.ts'
 import { RUN_OUTCOMES } from '../../jobs/schedules/last-runs.ts'
 
 // A loose object, so that --json prints all fields of the API.
@@ -79,11 +80,9 @@ export class OwnSchedules extends ApiCalls {
     return me.parse(answer).accessEndsAt
   }
 
-  /** Returns the schedule with this id, or with this name if the name is unique. Throws a CommandFailure. */
+  /** Returns the schedule that `findNamed` finds. Throws a CommandFailure if there is none, or several. */
   async find(idOrName: string): Promise<OwnSchedule> {
-    const all = await this.list()
-    const byId = all.filter(({ id }) => id === idOrName)
-    const found = byId.length > 0 ? byId : all.filter(({ name }) => name === idOrName)
+    const found = findNamed(await this.list(), idOrName)
     const [schedule] = found
     if (schedule !== undefined && found.length === 1) return schedule
     if (schedule === undefined) {
@@ -92,11 +91,10 @@ export class OwnSchedules extends ApiCalls {
         `There is no schedule ${idOrName}. To see your schedules, run: ${ownCommand('schedule list')}`,
       )
     }
-    const ids = found.map(({ id }) => id).join(', ')
-    throw new CommandFailure(
-      'SCHEDULE_AMBIGUOUS',
-      `Several schedules are named ${idOrName}. Use one of these ids: ${ids}`,
-    )
+    throw ambiguity('schedule', idOrName, {
+      matches: found,
+      describe: ({ cron, request }) => `${cron}  ${request.script ?? request.command ?? ''}`,
+    })
   }
 
   /** Returns the warnings of a schedule's last run; none if that job was removed. */

@@ -3,10 +3,12 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import type { StartJson } from '../../api/sessions/session-json.ts'
 import { BUSY_SIGNS } from '../../sessions/idle/busy-cause.ts'
+import { formatTime } from '../../system/formats/format-time.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import { maintenanceBody } from './own-jobs.ts'
 import { CommandFailure } from '../failure.ts'
 import { ApiCalls } from './api-calls.ts'
+import { ambiguity, findNamed } from './find-named.ts'
 
 const POLL_MS = 300
 
@@ -74,15 +76,14 @@ export class OwnSessions extends ApiCalls {
     return sessions
   }
 
-  /** Returns the session with this id, or with this name if the name is unique. */
+  /** Returns the session that `findNamed` finds. Throws a CommandFailure if there is none, or several. */
   async find(idOrName: string, user?: string): Promise<OwnSession> {
-    const found = choose(await this.list(user), idOrName)
+    const found = findNamed(await this.list(user), idOrName)
     if (found.length > 1) {
-      const ids = found.map(({ id }) => id).join(', ')
-      throw new CommandFailure(
-        'SESSION_AMBIGUOUS',
-        `Several sessions are named ${idOrName}. Use one of these ids: ${ids}`,
-      )
+      throw ambiguity('session', idOrName, {
+        matches: found,
+        describe: ({ ide, state, stateAt }) => `${ide}  ${state} since ${formatTime(stateAt)}`,
+      })
     }
     const [session] = found
     if (session) return session
@@ -186,10 +187,4 @@ export class OwnSessions extends ApiCalls {
     const answer = await this.client.request('DELETE', `/api/v1/sessions/${id}${query}`)
     return answer === null ? undefined : sessionBody.parse(answer)
   }
-}
-
-/** Returns the session with this id, else all sessions with this name. */
-export function choose(sessions: readonly OwnSession[], idOrName: string): readonly OwnSession[] {
-  const byId = sessions.filter(({ id }) => id === idOrName)
-  return byId.length > 0 ? byId : sessions.filter(({ name }) => name === idOrName)
 }

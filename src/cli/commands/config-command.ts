@@ -1,7 +1,8 @@
 import { Command } from 'commander'
 import { exampleConfig } from '../../config/example.ts'
-import { type ConfigKey, configKeys, valueOf } from '../../config/keys.ts'
+import { type ConfigKey, configKeys, namedTable, valueOf } from '../../config/keys.ts'
 import type { Config } from '../../config.ts'
+import { formatCount } from '../../system/formats/format-count.ts'
 import {
   configFile,
   readConfig,
@@ -16,7 +17,7 @@ export function configCommand(context: CliContext): Command {
   const check = describe(withJson(withConfig(new Command('check'))), {
     summary: 'check the configuration and show the resulting values',
     description:
-      'Checks the configuration without starting anything. If it is valid, the command prints all values, with secrets hidden. If not, it lists all mistakes with file, line, key and allowed values, and exits with code 1.',
+      'Checks the configuration without starting anything. If it is valid, the command prints all values with secrets hidden, then warnings, and last its verdict. If not, it lists all mistakes with file, line, key and allowed values, and exits with code 1.',
     examples: [
       ['atelier config check', 'before a restart or reload'],
       ['atelier config check --config new.toml', 'checks a file before you use it'],
@@ -57,12 +58,7 @@ function valuesOf(config: Config, key: ConfigKey): readonly (readonly [string, u
   if (!key.named) return [[key.name, value]]
   return Object.entries(value ?? {})
     .filter(([, each]) => each !== undefined)
-    .map(([name, each]) => [key.name.replace('<name>', () => bareOrQuoted(name)), each])
-}
-
-/** Quotes a key if TOML requires it. */
-function bareOrQuoted(name: string): string {
-  return /^[\w-]+$/.test(name) ? name : JSON.stringify(name)
+    .map(([name, each]) => [`${namedTable(key.table, name)}.${key.key}`, each])
 }
 
 async function checkConfig(
@@ -86,9 +82,9 @@ async function checkConfig(
   const from = file ?? 'The configuration (without a file)'
   print(context, options, {
     text: [
-      ...warnings.map((warning) => `# Warning: ${warning}.`),
-      `# ${from} is valid. Its values are:`,
       ...lines,
+      ...warnings.map((warning) => `# Warning: ${warning}.`),
+      `# ${from} is valid${warnings.length === 0 ? '' : `, with ${formatCount(warnings.length, 'warning')}`}.`,
     ].join('\n'),
     json: {
       file,

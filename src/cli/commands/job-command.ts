@@ -23,7 +23,10 @@ import { withResources } from '../options/resource-flags.ts'
 import { webhookSecretCommand } from './webhook-command.ts'
 
 export function jobCommand(context: CliContext): Command {
-  const job = new Argument('<job>', 'the id of the job, from "atelier job list"')
+  const job = new Argument(
+    '<job>',
+    'the name of the job, its id, or the first 4 or more characters of its id',
+  )
 
   const submitLeaf = apiCommand('submit', {
     summary: 'run a file or an allowed command as a job',
@@ -96,7 +99,7 @@ export function jobCommand(context: CliContext): Command {
     description:
       'Prints the output of a job. Its standard error goes to standard error. With --follow, the command continues until the job ends, even across restarts of the server. It exits with the exit code of the job, or with 75 if the job is lost.',
     examples: [
-      ['atelier job logs 4f0q2m8x1c7z', 'the output so far'],
+      ['atelier job logs model.R', 'the output so far, if only one job has this name'],
       ['atelier job logs -f --tail 20 4f0q2m8x1c7z', 'the last 20 lines, then new output'],
     ],
   })

@@ -25,7 +25,10 @@ type Options = ConfigOptions & JsonOption & UserOption
 export function scheduleCommand(context: CliContext): Command {
   const one = (name: string, teaching: Teaching) =>
     apiCommand(name, teaching).addArgument(
-      new Argument('<schedule>', 'the id or name of the schedule'),
+      new Argument(
+        '<schedule>',
+        'the name of the schedule, its id, or the first 4 or more characters of its id',
+      ),
     )
 
   const createLeaf = withChoices(

@@ -22,7 +22,10 @@ import { withResources } from '../options/resource-flags.ts'
 import { withFields } from '../options/field-option.ts'
 
 export function sessionCommand(context: CliContext): Command {
-  const session = new Argument('<session>', 'the id or name of the session')
+  const session = new Argument(
+    '<session>',
+    'the name of the session, its id, or the first 4 or more characters of its id',
+  )
 
   const list = apiCommand('list', {
     summary: 'show your sessions',

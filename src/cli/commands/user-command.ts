@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from 'node:util'
+import { displayName } from '../../auth/users/operator.ts'
 import { Command } from 'commander'
 import { visibleText } from '../../log/visible-text.ts'
 import { formatTime } from '../../system/formats/format-time.ts'
@@ -28,7 +29,7 @@ const NAME = ['<name>', 'the name of the user'] as const
 
 export function userCommand(context: CliContext): Command {
   const command = describe(new Command('user'), {
-    summary: 'list, lock and erase users, and hand names over',
+    summary: 'list, lock and erase users, and reassign their names',
     description:
       'The users of Atelier. On the server you need access to the database, elsewhere a token with the scope admin, of an administrator or of a user with a role.',
     examples: [['atelier user lock ada --stop', 'ends all access of a user who has left']],
@@ -297,7 +298,7 @@ function detailsText(user: UserDetails): string {
     ['Access', user.role ?? `${user.access}. ${user.refusal ?? ''}`],
     ['Roles', user.roles?.join(', ')],
     ['Warning', user.warning],
-    ['Locked', lock && `${formatTime(lock.at)} by ${lock.by}. ${lock.reason ?? ''}`],
+    ['Locked', lock && `${formatTime(lock.at)} by ${displayName(lock.by)}. ${lock.reason ?? ''}`],
     ['Uid', user.uid?.toString()],
     ['Identity', subject && `${subject} at ${user.issuer ?? ''}`],
     ['Signs in as', user.alias],

@@ -72,14 +72,12 @@ export async function submitJob(
 /** Submits a job again and prints the id of the new job or, with --follow, its output. */
 export async function runAgain(
   context: CliContext,
-  id: string,
+  idOrName: string,
   options: Options & RunAgainOptions,
 ): Promise<void> {
   const clients = await connectJobs(context, options)
-  const job = await new OwnJobs({ client: clients.api.waitingUpTo(SUBMIT_MS) }).runAgain(
-    id,
-    options.sameImage,
-  )
+  const jobs = new OwnJobs({ client: clients.api.waitingUpTo(SUBMIT_MS) })
+  const job = await jobs.withId(idOrName, (id) => jobs.runAgain(id, options.sameImage))
   await printSubmitted(context, options, job, clients)
 }
 
@@ -121,11 +119,15 @@ export async function listJobs(context: CliContext, options: Options & ListOptio
   }
 }
 
-export async function showJob(context: CliContext, id: string, options: Options): Promise<void> {
+export async function showJob(
+  context: CliContext,
+  idOrName: string,
+  options: Options,
+): Promise<void> {
   const { jobs } = await connectJobs(context, options)
-  const job = await jobs.get(id)
+  const job = await jobs.find(idOrName)
   if (job.taskCount === undefined) return print(context, options, { text: jobText(job), json: job })
-  const tasks = await jobs.tasks(id)
+  const tasks = await jobs.tasks(job.id)
   const rows = tasks.map(({ index, state, exitCode, reason }) => [
     String(index),
     jobOutcome({ state, exitCode, desired: job.desired }),
@@ -138,13 +140,16 @@ export async function showJob(context: CliContext, id: string, options: Options)
 
 export async function stopJob(
   context: CliContext,
-  id: string,
+  idOrName: string,
   options: Options & StopOptions,
 ): Promise<void> {
   const { jobs } = await connectJobs(context, options)
   const { task, force = false } = options
-  if (task !== undefined) await jobs.stopTask(id, task)
-  const job = task === undefined ? await jobs.stop({ id }, force) : await jobs.get(id)
+  const job = await jobs.withId(idOrName, async (id) => {
+    if (task === undefined) return jobs.stop({ id }, force)
+    await jobs.stopTask(id, task)
+    return jobs.get(id)
+  })
   print(context, options, { text: `${job.id}  ${jobOutcome(job)}`, json: job })
 }
 

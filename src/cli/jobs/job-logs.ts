@@ -24,11 +24,11 @@ export interface LogOptions {
 /** Prints the output of a job and, with `follow`, new output until the job ends. */
 export async function followLogs(
   context: CliContext,
-  id: string,
+  idOrName: string,
   options: Omit<Options, 'json'> & LogOptions,
 ): Promise<void> {
   const clients = await connectJobs(context, options)
-  await clients.jobs.get(id)
+  const { id } = await clients.jobs.find(idOrName)
   const from = await firstByte(clients.api, id, options)
   await follow(context, clients, { id, from, until: options.follow ? 'end' : 'now' })
   if (options.follow) await endAs(context, {}, id, clients)

@@ -1,39 +1,12 @@
 import t from 'tap'
 import { ApiClient } from '../../../src/cli/client/api-client.ts'
-import { choose, OwnSessions, type OwnSession } from '../../../src/cli/client/own-sessions.ts'
+import { OwnSessions } from '../../../src/cli/client/own-sessions.ts'
 import { textTable } from '../../../src/cli/print.ts'
 import { fakeApi } from '../fixtures/fake-api.ts'
 import { runWith } from '../fixtures/run.ts'
 import { createServer } from 'node:http'
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
-
-t.test('finds a session by its ID, or else by its name', (t) => {
-  const session = (id: string, name: string | null): OwnSession => {
-    return { id, name, ide: 'vscode', url: `/s/${id}/`, state: 'Active', reason: null, stateAt: '' }
-  }
-  const all = [
-    session('aaa', 'one'),
-    session('bbb', 'one'),
-    session('ccc', 'aaa'),
-    session('d', null),
-  ]
-  const cases: [wanted: string, ids: string[]][] = [
-    ['bbb', ['bbb']],
-    ['aaa', ['aaa']],
-    ['one', ['aaa', 'bbb']],
-    ['none', []],
-    ['', []],
-  ]
-  for (const [wanted, ids] of cases) {
-    t.strictSame(
-      choose(all, wanted).map(({ id }) => id),
-      ids,
-      wanted,
-    )
-  }
-  t.end()
-})
 
 t.test('reads all pages of sessions', async (t) => {
   const asked: string[] = []

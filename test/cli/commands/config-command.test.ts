@@ -64,6 +64,7 @@ t.test('config check warns of limits for unknown users, groups and profiles', as
   t.equal(asJson.code, 0)
   const { stdout } = await run('config', 'check', ...settings)
   for (const warning of expected) t.match(stdout, `# Warning: ${warning}.\n`)
+  t.match(stdout, /\n# Warning: .*\n# .* is valid, with \d+ warnings\.\n$/, 'the verdict is last')
   t.match(stdout, /^limits\."@root"\.nice = 1$/m)
   t.notMatch(stdout, /undefined|<name>/)
 })

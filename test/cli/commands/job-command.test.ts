@@ -234,3 +234,46 @@ t.test('prints API errors unchanged', async (t) => {
   const asJson = await api.run('show', 'x', '--json')
   t.match(JSON.parse(asJson.stderr), { error: { code: 'JOB_NOT_FOUND' } })
 })
+
+t.test(
+  'finds a job by its name or the beginning of its id, and asks if several match',
+  async (t) => {
+    const jobs = [
+      { ...failed, id: 'abcd11', name: 'fit.R' },
+      { ...job, id: 'abcd22', name: 'fit.R' },
+      { ...job, id: 'wxyz33', name: 'refit.R' },
+      { ...job, id: 'many44', name: 'many' },
+    ]
+    const api = await fakeApi(t, ({ line }, response) => {
+      const { pathname, searchParams } = new URL(line.split(' ')[1] ?? '', 'http://x')
+      const text = searchParams.get('q')
+      if (text === 'many')
+        return {
+          items: [
+            ...Array<object>(199).fill(job),
+            ...jobs.slice(searchParams.has('cursor') ? 0 : 3).slice(0, 1),
+          ],
+          next: 'more',
+        }
+      if (text !== null)
+        return { items: jobs.filter(({ id, name }) => (id + name).includes(text)), next: null }
+      const found = jobs.find(({ id }) => id === pathname.split('/')[4])
+      if (found === undefined) response.statusCode = 404
+      return found ?? { error: { code: 'JOB_NOT_FOUND', message: 'No such job.' } }
+    })
+    t.match(await api.run('show', 'refit.R'), { code: 0, stdout: /wxyz33/ })
+    t.match(await api.run('run-again', 'wxyz'), { code: 0, stdout: /^wxyz33/ })
+    t.match(await api.run('stop', 'abcd2'), { code: 0, stdout: /^abcd22/ })
+    t.match(await api.run('logs', 'fit'), { code: 1, stderr: /There is no job fit\. .* job list/ })
+
+    api.requests.length = 0
+    t.match(await api.run('stop', 'fit.R'), {
+      code: 1,
+      stderr:
+        /Several jobs are named fit.R. Use one of these ids:\n {2}abcd11 .* Failed\n {2}abcd22 .* Pending\n$/,
+    })
+    t.match(await api.run('stop', 'abcd', '--json'), { code: 1, stderr: /JOB_AMBIGUOUS/ })
+    t.match(await api.run('stop', 'many'), { code: 1, stderr: /Too many jobs contain many/ })
+    t.notMatch(api.requests.map(({ line }) => line).join(), /\d\d\/stop/, 'no job was stopped')
+  },
+)

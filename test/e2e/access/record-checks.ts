@@ -31,6 +31,8 @@ export async function checkCommands(
   t.equal(await actorOf('job.stopped', job), ':root')
   t.match(await command(['session', 'stop', ended, '--user', name]), /removed/)
   t.equal(await actorOf('session.removed', ended), ':root')
+  const ofRoot = await get<{ items: unknown[] }>(`/audit?user=root&search=${ended}`)
+  t.ok(ofRoot.items.length > 0, 'a filter for root finds these entries')
   t.equal(await signedIn(), before, "root's commands are no sign-ins of the user")
 
   const [failed, session] = [await value('failedSession'), await value('newSession')]

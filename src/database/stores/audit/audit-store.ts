@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises'
+import { displayName, OPERATOR } from '../../../auth/users/operator.ts'
 import { userInfo } from 'node:os'
 import {
   type AuditEntry,
@@ -86,7 +87,7 @@ export class PostgresAuditStore extends PostgresStore implements AuditStore, Per
     const has = (text: string) => `strpos(lower(${text}), lower($3)) > 0`
     const rows = await this.database.query<{ entry: AuditEntry }>(
       `select ${ENTRY} as entry from atelier.audit_log
-       where ($1::text is null or user_name = $1 or actor = $1)
+       where ($1::text is null or user_name in ($1, $9) or actor in ($1, $9))
          and ($2::text is null or action = $2 or split_part(action, '.', 1) = $2)
          and ($3::text is null or ${has('address')} or ${has('node')}
               or exists (select from jsonb_each_text(details) where ${has('value')}))
@@ -94,7 +95,15 @@ export class PostgresAuditStore extends PostgresStore implements AuditStore, Per
          and ($6::bigint is null or number ${beyond} $6)
          and ($8::text[] is null or user_name = any ($8))
        order by number ${order} limit $7`,
-      [...texts, from, to, number, page.limit, users],
+      [
+        ...texts,
+        from,
+        to,
+        number,
+        page.limit,
+        users,
+        user === displayName(OPERATOR) ? OPERATOR : null,
+      ],
     )
     return rows.map(({ entry }) => entry)
   }
