@@ -49,6 +49,8 @@ export async function stopJobFor(
 }
 
 /** The actor of root's `--user` is root, although the request has the user's rights. */
-function stopperOf({ user, origin }: SignedIn, owner: string): Stopper {
-  return (origin?.actor ?? user) === owner ? 'owner' : 'administrator'
+function stopperOf(request: SignedIn, owner: string): Stopper {
+  const { user, origin, roles } = request
+  if ((origin?.actor ?? user) === owner) return 'owner'
+  return roles && isByRole(request, { user: owner }) ? { roles: roles.names } : 'administrator'
 }

@@ -16,8 +16,8 @@ export function unavailableSentence({ message }: Error, cluster: string | null):
   return message === ERRORS.LAUNCHER_UNAVAILABLE.message ? noResponseSentence(cluster) : message
 }
 
-/** The user who stopped a session or job. */
-export type Stopper = 'owner' | 'administrator'
+/** The user who stopped a session or job. It has no name, because erasing a user does not change the work of others. */
+export type Stopper = 'owner' | 'administrator' | { readonly roles: readonly string[] }
 
 /** Explains why a session or job has ended that a user stopped while its server was lost. */
 export function stoppedWhileLost(by: Stopper): string {
@@ -30,5 +30,7 @@ export function stoppedBy(by: Stopper, how: 'Stopped' | 'Killed'): string {
 }
 
 function nameOf(by: Stopper): string {
-  return by === 'owner' ? 'its owner' : 'an administrator'
+  if (by === 'owner') return 'its owner'
+  if (by === 'administrator') return 'an administrator'
+  return `a user with the ${by.roles.length === 1 ? 'role' : 'roles'} ${by.roles.join(', ')}`
 }

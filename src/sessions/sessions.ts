@@ -249,7 +249,9 @@ export class Sessions {
       }
       const how = wanted === 'killed' ? 'Killed' : 'Stopped'
       const why =
-        by === 'owner' ? { stopReason: null } : { stopReason: stoppedBy(by, how), stopCode: by }
+        by === 'owner'
+          ? { stopReason: null }
+          : { stopReason: stoppedBy(by, how), stopCode: 'administrator' as const }
       return { desired: wanted, state: 'Stopping', reason: null, ...why }
     })
     this.#deps.reconcile(id)

@@ -263,6 +263,7 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
     auditSubject,
     wireUsers(opened, {
       signIn,
+      userLimits,
       apiTokens,
       sessions,
       workbenchJobs,

@@ -1,4 +1,5 @@
 import t from 'tap'
+import type { Stopper } from '../../src/sessions/lost-sentences.ts'
 import { PostgresSessionStore } from '../../src/database/stores/sessions/session-store.ts'
 import { nextStep } from '../../src/sessions/next-step.ts'
 import type { Session } from '../../src/sessions/session.ts'
@@ -156,7 +157,7 @@ t.test('an ended session restarts with the same id and the current limits', asyn
 
 t.test('a session says whether its owner or an administrator stopped it', async (t) => {
   const { sessions } = sessionsOn(store, { members: [a] })
-  const stop = async (by: 'owner' | 'administrator', force: boolean) => {
+  const stop = async (by: Stopper, force: boolean) => {
     const { session } = await sessions.startSession('hal', wanted)
     const stopped = await sessions.stopSession('hal', session.id, { force, by })
     if (stopped === undefined) throw new Error('the session was removed')
@@ -167,6 +168,7 @@ t.test('a session says whether its owner or an administrator stopped it', async 
   t.equal(await stop('owner', true), 'Killed by its owner.')
   t.equal(await stop('administrator', false), 'Stopped by an administrator.')
   t.equal(await stop('administrator', true), 'Killed by an administrator.')
+  t.equal(await stop({ roles: ['teachers'] }, false), 'Stopped by a user with the role teachers.')
   const { id } = await lost('hal')
   t.match(await sessions.stopSession('hal', id, { force: false, by: 'administrator' }), {
     reason: 'Stopped by an administrator while its server was lost.',

@@ -55,6 +55,19 @@ export const userResponse = z
 
 const work = z.object({ id: z.string(), name: textOrNull, state: z.string() })
 
+const limitsResponse = z.object({
+  sessions: z.int().nullable().describe('Sessions at the same time.'),
+  jobs: z.int().nullable().describe('Running jobs at the same time.'),
+  cpus: z.number().nullable().describe('Processors of each session or job.'),
+  memoryBytes: z.number().nullable().describe('Memory of each session or job.'),
+  gpus: z.int().nullable().describe('GPUs of each session or job.'),
+  diskBytes: z.number().nullable().describe('The quota that Atelier sets for the home.'),
+  stopIdleAfterSeconds: z
+    .number()
+    .describe('A session is stopped after this idle time; 0 means never.'),
+  maximumAgeSeconds: z.number().describe('A session is stopped at this age; 0 means never.'),
+})
+
 /** A user with all that belongs to the user. */
 export const userDetailsResponse = userResponse
   .extend({
@@ -63,6 +76,11 @@ export const userDetailsResponse = userResponse
       .array(z.string())
       .optional()
       .describe('After a rename: the settings that have the old name.'),
+    limits: limitsResponse
+      .optional()
+      .describe(
+        'The limits from the configuration; null means none. Only `getUser` has them, for a user with access.',
+      ),
     providerGroups: z.array(z.string()).describe('The groups that the identity provider has sent.'),
     sessions: z.array(work.extend({ ide: z.string() })).describe('Those that have not ended.'),
     failedSessions: z

@@ -8,6 +8,7 @@ import type { User } from '../../auth/users/user.ts'
 import type { UsageStore } from '../../database/history/usage-report.ts'
 import type { RunningJobs } from '../../jobs/running-jobs.ts'
 import type { Schedules } from '../../jobs/schedules/schedules.ts'
+import type { Limits } from '../../sessions/limits.ts'
 import { isFinal } from '../../sessions/session.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import { findGroups, nameService } from '../../system/accounts/accounts.ts'
@@ -25,6 +26,7 @@ export interface UserDeps extends RoleDeps {
   readonly sessions: Pick<Sessions, 'listSessions' | 'findSession' | 'stopSession'>
   readonly runningJobs: Pick<RunningJobs, 'all'>
   readonly schedules: Pick<Schedules, 'listSchedules'>
+  readonly userLimits: Pick<Limits, 'of' | 'idleLimitsOf'>
   readonly pastUse: Pick<UsageStore, 'lastActive'>
 }
 
@@ -117,8 +119,30 @@ export function userRoutes(api: Api, deps: UserDeps): void {
 
   api.add('admin', getUser, async (request) => {
     const details = await shownTo(request, await userAdministration.findUser(request.params.user))
-    return { status: 200, body: { ...details, ...(await personOf(details)) } }
+    const limits = details.access === 'admitted' ? await limitsOf(details.name, deps) : undefined
+    return { status: 200, body: { ...details, ...(await personOf(details)), limits } }
   })
+}
+
+/** Returns the limits of a user; undefined if they depend on groups that cannot be read. */
+async function limitsOf(
+  name: string,
+  { userLimits }: UserDeps,
+): Promise<UserDetailsJson['limits']> {
+  const limits = await userLimits.of(name).catch(() => undefined)
+  if (limits === undefined) return undefined
+  const { sessions, jobs, cpus, memoryBytes, gpus, diskMib } = limits
+  const { stopIdleAfter, maximumAge } = userLimits.idleLimitsOf(name)
+  return {
+    sessions,
+    jobs,
+    cpus,
+    memoryBytes,
+    gpus,
+    diskBytes: diskMib ? diskMib * 1024 * 1024 : null,
+    stopIdleAfterSeconds: stopIdleAfter / 1000,
+    maximumAgeSeconds: maximumAge / 1000,
+  }
 }
 
 /** Returns what helps to recognize a user; nothing if the name service does not answer. It gathers simultaneous calls. */

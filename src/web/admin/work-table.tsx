@@ -1,4 +1,4 @@
-import { useState, type ReactNode } from 'react'
+import type { ReactNode } from 'react'
 import type { RunningJson } from '../../api/admin/dashboard-json.ts'
 import { JOB_STATES } from '../../jobs/workbench-job.ts'
 import { SESSION_STATES } from '../../sessions/session.ts'
@@ -7,14 +7,13 @@ import { KeptActiveNote } from '../home/kept-active.tsx'
 import { StateSign } from '../home/state-sign.tsx'
 import { JobSign } from '../jobs/job-sign.tsx'
 import { Ago } from '../shell/ago.tsx'
-import { TinyButton } from '../shell/buttons.tsx'
 import { Cell, FigureCell, Unknown } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
 import { FinePrint, RowName } from '../shell/texts.ts'
 import styles from './admin.module.css'
-import { StopWorkDialog } from './stop-work-dialog.tsx'
+import { StopWorkButton } from './stop-work-button.tsx'
 import { useMay } from './use-may.ts'
-import { whatRuns, workName } from './work-words.ts'
+import { whatRuns } from './work-words.ts'
 import { CardTable } from '../shell/card-table.tsx'
 import { UserName } from '../users/user-name.tsx'
 
@@ -39,7 +38,6 @@ export function WorkTable({
 }
 
 function WorkRow({ work, now }: { work: RunningJson; now: number }): ReactNode {
-  const [asking, setAsking] = useState(false)
   const mayStop = useMay()('stop')
   const { kind, name, user, node, createdAt, startedAt, cpuPercent, memoryBytes } = work
   return (
@@ -72,15 +70,7 @@ function WorkRow({ work, now }: { work: RunningJson; now: number }): ReactNode {
       </FigureCell>
       {mayStop && (
         <Cell label="Actions">
-          <TinyButton onClick={() => setAsking(true)} aria-label={`Stop ${workName(work)}`}>
-            Stop…
-          </TinyButton>
-          <StopWorkDialog
-            listKey={['dashboard']}
-            work={work}
-            opened={asking}
-            onClose={() => setAsking(false)}
-          />
+          <StopWorkButton listKey={['dashboard']} work={work} />
         </Cell>
       )}
     </tr>

@@ -2,13 +2,14 @@ import { Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import type { AuditEntry } from '../../audit/audit-entry.ts'
 import { AUDIT_ACTIONS } from '../../audit/audit-event.ts'
-import { detailTexts } from '../../audit/audit-text.ts'
+import { displayName } from '../../auth/users/operator.ts'
 import { visibleText } from '../../log/visible-text.ts'
 import { formatExactly } from '../format/format-moment.ts'
 import { Cell, Unknown } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
 import { FinePrint } from '../shell/texts.ts'
 import styles from './audit.module.css'
+import { detailWords } from './detail-words.ts'
 import { CardTable } from '../shell/card-table.tsx'
 import { UserName } from '../users/user-name.tsx'
 
@@ -27,8 +28,9 @@ export function AuditTable({ items }: { items: readonly AuditEntry[] }): ReactNo
 }
 
 function AuditRow({ entry }: { entry: AuditEntry }): ReactNode {
-  const { number, at, action, user, actor, address, node } = entry
-  const person = user ?? actor
+  const { number, at, action, address, node } = entry
+  const actor = entry.actor && displayName(entry.actor)
+  const person = (entry.user && displayName(entry.user)) ?? actor
   return (
     <tr role="row" className={card['row']}>
       <td role="cell" className={card['wide']}>
@@ -50,10 +52,10 @@ function AuditRow({ entry }: { entry: AuditEntry }): ReactNode {
       </Cell>
       <td role="cell" className={card['wide']}>
         <ul className={styles['details']}>
-          {detailTexts(entry).map(([name, text]) => (
-            <li key={name}>
+          {detailWords(entry).map(([label, text]) => (
+            <li key={label}>
               <Text component="span" c="dimmed" inherit>
-                {name}
+                {label}:
               </Text>{' '}
               <bdi>{text}</bdi>
             </li>

@@ -20,10 +20,10 @@ export function formatPercent(percent: number): string {
   return `${rounded(percent)} %`
 }
 
-/** Formats a percentage of one processor with the limit, if there is one: `150 of 400 %`. */
+/** Formats a percentage of one processor with the limit, if there is one: `150 % (limit 400 %)`. */
 export function formatPercentOf(percent: number, processors: number | null): string {
   if (processors === null) return formatPercent(percent)
-  return `${rounded(percent)} of ${Math.round(processors * 100)} %`
+  return `${formatPercent(percent)} (limit\u00a0${Math.round(processors * 100)}\u00a0%)`
 }
 
 function rounded(percent: number): string {

@@ -53,6 +53,8 @@ export function ResourceFields({
           }}
         />
       )}
+      {/* A phone cuts off the limits in the closed list. */}
+      {hasProfiles && profile != null && <Hint hiddenFrom="xs">{formatProfile(profile)}</Hint>}
       {fields.map((field) => (
         <Field
           key={field.field}

@@ -18,7 +18,7 @@ const LANGUAGES: readonly { language: Language; title: string }[] = [
 /** The default choices in the dialog for a new session. */
 export function NewSessionsSection(): ReactNode {
   const [settings, change] = useSettings()
-  const versions = useVersions().data ?? []
+  const { data: versions = [], isSuccess } = useVersions()
   return (
     <Section title="New sessions">
       <ValueSelect
@@ -35,13 +35,15 @@ export function NewSessionsSection(): ReactNode {
         const chosen = settings[language]
         const gone =
           chosen !== null && chosen !== '' && !found.some(({ id }) => id === chosen)
-            ? [{ value: chosen, label: `${chosen} (not found)` }]
+            ? [{ value: chosen, label: isSuccess ? `${chosen} (not found)` : chosen }]
             : []
         return (
           <ValueSelect
             key={language}
             label={title}
-            description={found.length === 0 ? `No ${title} was found on the server.` : undefined}
+            description={
+              isSuccess && found.length === 0 ? `No ${title} was found on the server.` : undefined
+            }
             data={[
               { value: LAST, label: 'Last chosen' },
               { value: '', label: automaticLabel(language, versions, { folder: '' }) },

@@ -28,6 +28,11 @@ export function TeamsBar(): ReactNode {
   if (data === undefined || (!data.mayCreate && data.items.length === 0 && !isOpen)) return null
   return (
     <Group component="nav" aria-label="Team folders" gap="sm">
+      {data.items.length > 0 && (
+        <Text size="sm" c="dimmed">
+          Your teams:
+        </Text>
+      )}
       {data.items.map(({ name, path }) => (
         <Anchor key={name} component={Link} href={folderAddress(path)} size="sm" py={2}>
           {name}

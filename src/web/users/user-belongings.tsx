@@ -2,13 +2,14 @@ import { Anchor, Paper, Text } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { UserDetailsJson } from '../../api/users/user-json.ts'
+import { StopWorkButton } from '../admin/stop-work-button.tsx'
 import { useMay } from '../admin/use-may.ts'
 import { formatDay, formatExactly } from '../format/format-moment.ts'
 import { TinyButton } from '../shell/buttons.tsx'
 import { QuestionDialog } from '../shell/question-dialog.tsx'
 import { Hint, SectionTitle } from '../shell/texts.ts'
 import { FailedLogButton } from './failed-log.tsx'
-import { useChangeUser } from './use-users.ts'
+import { useChangeUser, USERS_KEY } from './use-users.ts'
 import styles from './users.module.css'
 
 type Token = UserDetailsJson['tokens'][number]
@@ -20,7 +21,7 @@ interface Item {
   readonly action?: ReactNode
 }
 
-/** The sessions, jobs, tokens and schedules of a user. Administrators can revoke tokens here. */
+/** The sessions, jobs, tokens and schedules of a user. Administrators can stop work and revoke tokens here. */
 export function UserBelongings({ user }: { user: UserDetailsJson }): ReactNode {
   const [revoking, setRevoking] = useState<Token | null>(null)
   const [opened, setOpened] = useState(false)
@@ -39,6 +40,12 @@ export function UserBelongings({ user }: { user: UserDetailsJson }): ReactNode {
           id,
           title: name ?? id,
           note: `${ide}, ${state}`,
+          action: may('stop') && (
+            <StopWorkButton
+              listKey={[USERS_KEY]}
+              work={{ kind: 'session', id, name, user: user.name, what: ide }}
+            />
+          ),
         }))}
       />
       <List
@@ -63,6 +70,12 @@ export function UserBelongings({ user }: { user: UserDetailsJson }): ReactNode {
             name
           ),
           note: state,
+          action: may('stop') && (
+            <StopWorkButton
+              listKey={[USERS_KEY]}
+              work={{ kind: 'job', id, name, user: user.name, what: id }}
+            />
+          ),
         }))}
       />
       <List

@@ -2,6 +2,7 @@ import { Anchor, Button, Group, Paper, Skeleton, Text, Title } from '@mantine/co
 import { useState, type ReactNode } from 'react'
 import { Link, useLocation, useSearchParams } from 'wouter'
 import type { UserDetailsJson } from '../../api/users/user-json.ts'
+import { displayName } from '../../auth/users/operator.ts'
 import { AdministratorsOnly } from '../admin/administrators-only.tsx'
 import { useDashboard } from '../admin/use-dashboard.ts'
 import { useMay } from '../admin/use-may.ts'
@@ -13,13 +14,14 @@ import { usePageHeading } from '../shell/page.tsx'
 import { showProblem } from '../shell/show-problem.ts'
 import { AccessSign } from './access-sign.tsx'
 import { ChangeUsersDialog } from './change-users-dialog.tsx'
-import { HandOverDialog } from './hand-over-dialog.tsx'
+import { limitFacts } from './limit-words.ts'
 import { LockDialog } from './lock-dialog.tsx'
+import { ReassignDialog } from './reassign-dialog.tsx'
 import { useChangeUser, userPath, useUser } from './use-users.ts'
 import { UserBelongings } from './user-belongings.tsx'
 import styles from './users.module.css'
 
-/** The page where administrators see one user, lock the user, or hand the name over. */
+/** The page where administrators see one user, lock the user, or reassign the name. */
 export function UserPage(): ReactNode {
   const name = useSearchParams()[0].get('name') ?? ''
   return (
@@ -63,7 +65,7 @@ function GpusOf({ name }: { name: string }): ReactNode {
 }
 
 function Actions({ user }: { user: UserDetailsJson }): ReactNode {
-  const [asking, setAsking] = useState<'lock' | 'hand-over' | 'erase' | null>(null)
+  const [asking, setAsking] = useState<'lock' | 'reassign' | 'erase' | null>(null)
   const unlock = useChangeUser(user.name)
   const may = useMay()
   const isSelf = useMe().data?.user === user.name
@@ -84,8 +86,8 @@ function Actions({ user }: { user: UserDetailsJson }): ReactNode {
         </Button>
       )}
       {may() && (
-        <Button variant="default" onClick={() => setAsking('hand-over')}>
-          Hand over…
+        <Button variant="default" onClick={() => setAsking('reassign')}>
+          {user.access === 'former' ? 'Reassign data…' : 'Reassign user name…'}
         </Button>
       )}
       {may() && (
@@ -117,7 +119,7 @@ function Actions({ user }: { user: UserDetailsJson }): ReactNode {
         </Button>
       )}
       <LockDialog user={user} opened={asking === 'lock'} onClose={close} />
-      <HandOverDialog user={user} opened={asking === 'hand-over'} onClose={close} />
+      <ReassignDialog user={user} opened={asking === 'reassign'} onClose={close} />
     </Group>
   )
 }
@@ -125,13 +127,15 @@ function Actions({ user }: { user: UserDetailsJson }): ReactNode {
 function Facts({ user }: { user: UserDetailsJson }): ReactNode {
   const { lock, signedInAt, confirmedAt, accessEndsAt } = user
   const facts = {
-    Name: user.realName,
-    Address: user.email,
+    'Real name': user.realName,
+    'Mail address': user.email,
     'The user reads': user.access === 'former' ? null : user.refusal,
     Warning: user.warning,
-    Locked: lock && `${formatExactly(lock.at)} by ${lock.by}`,
+    Locked: lock && `${formatExactly(lock.at)} by ${displayName(lock.by)}`,
     Reason: lock?.reason,
     Roles: user.roles?.join(', '),
+    Groups: user.groups?.join(', '),
+    ...limitFacts(user.limits),
     Uid: user.uid?.toString(),
     'Last sign-in': signedInAt && `${formatExactly(signedInAt)} (${user.signedInBy ?? ''})`,
     'Identity provider': user.issuer,

@@ -93,7 +93,7 @@ function AllUsers(): ReactNode {
       <search className={tools['filters']} data-fields="many" aria-label="Filter the users">
         <SearchField
           label="Search the users"
-          placeholder="Name or subject"
+          placeholder="Name or mail address"
           value={filter.text}
           onChange={(text) => change({ text })}
           search={search}

@@ -19,6 +19,7 @@ import type { Jobs } from '../../jobs/jobs.ts'
 import type { RunningJobs } from '../../jobs/running-jobs.ts'
 import type { Schedules } from '../../jobs/schedules/schedules.ts'
 import type { LauncherClient } from '../../launcher/service/client.ts'
+import type { Limits } from '../../sessions/limits.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import { findAccount } from '../../system/accounts/accounts.ts'
 import type { Teams } from '../../teams/teams.ts'
@@ -34,6 +35,7 @@ interface UsersDeps {
   readonly launcher: LauncherClient
   readonly schedules: Schedules
   readonly pastUse: PostgresUsageStore
+  readonly userLimits: Limits
   readonly teams: Teams
   readonly audit: Audit
   readonly clientOf: Clients['clientOf']
@@ -42,7 +44,7 @@ interface UsersDeps {
 /** What administrators see of users and do with them. */
 export function wireUsers({ live, database, clusterKey }: OpenedNode, deps: UsersDeps) {
   const { apiTokens, sessions, workbenchJobs, runningJobs, launcher } = deps
-  const { schedules, pastUse, teams, audit, clientOf } = deps
+  const { schedules, pastUse, userLimits, teams, audit, clientOf } = deps
   const { users, accounts, claims, roles, signIns, isAssigned, nameOf } = deps.signIn
   const changes = new PostgresUserChanges({ database })
   const userAdministration = new UserAdministration({
@@ -78,6 +80,7 @@ export function wireUsers({ live, database, clusterKey }: OpenedNode, deps: User
     runningJobs,
     schedules,
     pastUse,
+    userLimits,
     clientOf,
     homes: {
       clusters: Object.fromEntries(namedClusters(live.config)),

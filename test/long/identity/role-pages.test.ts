@@ -30,7 +30,9 @@ t.test('the pages show what a role allows', async (t) => {
   await check('role-dashboard', () => button(/^Stop /).waitFor())
   await openOwner()
   await check('role-user', () => button('Lock…').waitFor())
-  t.equal(await button('Hand over…').count(), 0)
+  t.equal(await button('Reassign user name…').count(), 0)
+  await page.getByText('Limits of each session and job').waitFor()
+  t.match(await page.locator('dt:text-is("Groups") + dd').textContent(), owner.account.name)
   await button(/^Show log/).press('Enter')
   await check('role-log', () => page.getByText(`${SECRET} is broken`).waitFor())
 
@@ -49,6 +51,15 @@ t.test('the pages show what a role allows', async (t) => {
     await page.getByRole('row').getByText(owner.account.name).first().waitFor()
   }
   await openOwner()
-  t.equal(await button(/^(Lock|Revoke|Show log)/).count(), 0)
+  t.equal(await button(/^(Lock|Revoke|Show log|Stop)/).count(), 0)
+
+  await openDashboard(holders.helpdesk)
+  await openOwner()
+  const { id } = await owner.api.start('jupyterlab', 'Active', { name: 'thesis' })
+  await button(/^Stop the session “thesis”/).click()
+  await button('Stop session').click()
+  t.match(await owner.api.untilState(id, 'Stopped'), {
+    reason: 'Stopped by a user with the role helpdesk.',
+  })
   t.strictSame(refused, [], 'no page requests what the role lacks')
 })

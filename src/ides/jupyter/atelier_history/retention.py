@@ -1,4 +1,4 @@
-"""Decides which earlier versions stay. docs/users/notebooks.md states these bounds."""
+"""Decides which earlier versions stay. docs/reference/notebook-details.md states these bounds."""
 
 from __future__ import annotations
 

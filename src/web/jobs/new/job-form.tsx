@@ -42,7 +42,7 @@ export function JobForm({
   start?: Partial<JobDraft> | undefined
   /** The versions and resources that an empty form starts with. */
   programs?: JobPrograms
-  /** True to start with a schedule. */
+  /** True for a schedule, whose times then come first. */
   scheduled: boolean
   onClose: () => void
 }): ReactNode {
@@ -89,33 +89,35 @@ export function JobForm({
     create.mutate({ name, cron, ...rules, enabled: true, request: body })
   }
 
+  const timingFields = (
+    <TimingFields
+      timing={timing}
+      onChange={(changes) => setTiming({ ...timing, ...changes })}
+      problems={reported.fields}
+    />
+  )
   return (
     <form ref={element} onSubmit={onSubmit} noValidate>
       <Stack gap="lg">
         {!scheduled && left !== null && <JobsNotice left={left} />}
+        {scheduledFirst && timingFields}
         <JobFields
           form={form}
           isSchedule={scheduled}
           choices={choices.data}
           unknownValues="Earlier values are not shown. Type them again, or use Run again, which keeps them."
         />
-        <div className={styles['section']}>
-          <Checkbox
-            label="Run on a schedule"
-            description="Run the job repeatedly instead of once now."
-            checked={scheduled}
-            onChange={(event) => setScheduled(event.currentTarget.checked)}
-          />
-          {scheduled && (
-            <Stack mt="md">
-              <TimingFields
-                timing={timing}
-                onChange={(changes) => setTiming({ ...timing, ...changes })}
-                problems={reported.fields}
-              />
-            </Stack>
-          )}
-        </div>
+        {!scheduledFirst && (
+          <div className={styles['section']}>
+            <Checkbox
+              label="Run on a schedule"
+              description="Run the job repeatedly instead of once now."
+              checked={scheduled}
+              onChange={(event) => setScheduled(event.currentTarget.checked)}
+            />
+            {scheduled && <Stack mt="md">{timingFields}</Stack>}
+          </div>
+        )}
         {reported.rest !== null && (
           <Problem
             title={

@@ -199,9 +199,9 @@ t.test('with offline_access, Atelier follows Keycloak while users are away', asy
       await untilStatus(addresses, token, 403)
 
       await openUser(name)
-      await boss.page.getByRole('button', { name: 'Hand over…' }).click()
-      await look(t, 'user-hand-over')
-      await boss.page.getByRole('dialog').getByRole('button', { name: 'Hand over' }).click()
+      await boss.page.getByRole('button', { name: 'Reassign user name…' }).click()
+      await look(t, 'user-reassign')
+      await boss.page.getByRole('dialog').getByRole('button', { name: 'Reassign' }).click()
       const warning = boss.page.getByRole('alert').filter({ hasText: /home directory \/\S+ stays/ })
       await warning.getByRole('button').click()
       await boss.page.getByRole('region', { name: 'Schedules' }).getByText('None.').waitFor()

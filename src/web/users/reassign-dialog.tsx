@@ -5,8 +5,8 @@ import type { UserJson } from '../../api/users/user-json.ts'
 import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
 import { useChangeUser } from './use-users.ts'
 
-/** Hands a name to the new identity of the same person, or to another person. A former user has only data to hand over. */
-export function HandOverDialog({
+/** Gives a name to the new identity of the same person, or to another person. A former user has only data to reassign. */
+export function ReassignDialog({
   user: { name, access },
   opened,
   onClose,
@@ -31,10 +31,10 @@ export function HandOverDialog({
   }
   return (
     <QuestionDialog
-      title={`Hand over ${name}?`}
-      button="Hand over"
+      title={isFormer ? `Reassign the data of ${name}?` : `Reassign the user name ${name}?`}
+      button="Reassign"
       dangerous
-      problem={`${name} could not be handed over`}
+      problem={`${name} could not be reassigned`}
       pending={change.isPending}
       error={change.error}
       opened={opened}
