@@ -1,17 +1,16 @@
 // Follows docs/first-steps/first-session.md word by word. With ATELIER_TEST_SCREENSHOTS, it replaces the page's pictures.
-import { join } from 'node:path'
 import t from 'tap'
-import { blocksOf, pageNamed, ROOT } from '../../docs/fixtures/pages.ts'
+import { blocksOf, pageNamed } from '../../docs/fixtures/pages.ts'
 import { startTestAtelier } from '../../fixtures/atelier.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
 import { axeViolations, overflowOf } from '../../fixtures/clients/axe.ts'
 import { makeAccount } from '../../fixtures/identity/accounts.ts'
+import { manualPicture, TAKES_PICTURES } from '../../fixtures/manual-picture.ts'
 import { nextCell, openNotebook, run } from '../../fixtures/sessions/notebook-cells.ts'
 import { until } from '../../fixtures/until.ts'
 
 const [code = '', commands = ''] = blocksOf(pageNamed('first-session.md')).map(({ text }) => text)
-const takesPictures = process.env['ATELIER_TEST_SCREENSHOTS'] !== undefined
-const { name } = await makeAccount(t, takesPictures ? { name: 'ada' } : {})
+const { name } = await makeAccount(t, TAKES_PICTURES ? { name: 'ada' } : {})
 const atelier = await startTestAtelier(t, [`launcher.user="${name}"`])
 const { context, ownErrors, screenshot, page: firstTab } = await openBrowser(t)
 let page = firstTab
@@ -20,15 +19,7 @@ const link = (name: string) => page.getByRole('link', { name, exact: true }).fir
 const menu = (name: string) =>
   page.locator('.lm-MenuBar-itemLabel, .lm-Menu-itemLabel').getByText(name, { exact: true })
 
-async function picture(name: string, height: number): Promise<void> {
-  if (!takesPictures) return
-  const clip = { x: 0, y: 0, width: 1280, height }
-  await page.screenshot({
-    path: join(ROOT, 'docs/images', `${name}.png`),
-    clip,
-    animations: 'disabled',
-  })
-}
+const picture = (name: string, height: number) => manualPicture(name, { page, height })
 
 t.test('a new user starts a session and runs code', async (t) => {
   await page.goto(atelier.signInLink)
