@@ -84,7 +84,7 @@ function Steps({ session }: { session: SessionView }): ReactNode {
         ~/.profile on the server, or of ~/.bash_profile if you have one:
       </Text>
       <CommandLine
-        command={'[ ! -r "$ATELIER_DIRECTORY/enter" ] || . "$ATELIER_DIRECTORY/enter"'}
+        command={'[ ! -O "$ATELIER_DIRECTORY/enter" ] || . "$ATELIER_DIRECTORY/enter"'}
       />
     </>
   )
