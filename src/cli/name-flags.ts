@@ -14,14 +14,24 @@ const FLAGS: Readonly<Record<string, string>> = {
   files: '--send-file',
 }
 
-/** The fields that several flags fill. Their messages say which one is meant. */
-const GROUPS: ReadonlySet<string> = new Set(['notify', 'results'])
+/** The flags of the errors whose message names no field. */
+const FLAG_OF_CODE: Readonly<Record<string, string>> = {
+  PROFILE_UNKNOWN: '--profile',
+  CLUSTER_UNKNOWN: '--cluster',
+  COMMAND_UNKNOWN: '--command',
+}
 
 /** Replaces the fields in an error of the API, such as `options.memoryMib: too large`, with the flags of the command. */
-export function nameFlags(message: string, command: Pick<Command, 'options'>): string {
+export function nameFlags(
+  { code, message }: { readonly code: string; readonly message: string },
+  command: Pick<Command, 'options'>,
+): string {
   const flags = command.options.map(({ long }) => long)
+  const flagOfCode = FLAG_OF_CODE[code]
+  if (flagOfCode !== undefined && flags.includes(flagOfCode)) return `${flagOfCode}: ${message}`
   return message.replaceAll(/(?<=^|; )(?:request\.)?([\w.]+): /g, (original, path: string) => {
-    if (GROUPS.has(path)) return ''
+    // Several flags fill this field, and the message says which one is meant.
+    if (path === 'results') return ''
     const field = path
       .replace(/^results\.folder$/, 'results')
       .replace(/^(options|notify|results)\./, '')

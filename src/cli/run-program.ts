@@ -52,7 +52,7 @@ export async function runProgram(
 /** Returns an error of the API with flags instead of the fields of the request. */
 function withFlags(error: unknown, command: Command): unknown {
   if (!(error instanceof CommandFailure) || error instanceof UsageError) return error
-  return new CommandFailure(error.code, nameFlags(error.message, command))
+  return new CommandFailure(error.code, nameFlags(error, command))
 }
 
 class UsageError extends CommandFailure {

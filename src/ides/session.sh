@@ -29,7 +29,7 @@ find_folder() {
   if [ -n "$GIVEN_TEAMS" ]; then (link_teams "$home" >/dev/null </dev/null &); fi
   if [ "$folder" != "$home" ] && [ ! -d "$folder" ]; then
     if atelier_explain_hidden_path "$folder" >&2; then exit 1; fi
-    echo "The folder $folder does not exist, or you cannot access it. Opening the home directory instead." >&2
+    tell "The folder $folder does not exist, or you cannot access it. Opening the home directory instead."
     folder=$home
   fi
 }

@@ -17,7 +17,8 @@ t.test('an error of the API names flags instead of the fields of the request', a
     [CREATE, 'request.notify.documentTo.0: too long.', '--send-to: too long.'],
     [CREATE, 'request.results.keep: too big.', '--keep: too big.'],
     [CREATE, 'request.environment.A: too long.', '--env A: too long.'],
-    [CREATE, 'notify: This site sends no mail.', 'This site sends no mail.'],
+    [CREATE, 'notify.files: Name the files.', '--send-file: Name the files.'],
+    [CREATE, 'results: only notebooks have HTML.', 'only notebooks have HTML.'],
     [CREATE, 'script: Line 2 has name: x.', 'script: Line 2 has name: x.'],
   ]
   for (const [args, message, shown] of cases) {
@@ -31,4 +32,11 @@ t.test('an error of the API names flags instead of the fields of the request', a
       message,
     )
   }
+})
+
+t.test('an unknown profile names its flag', async (t) => {
+  const error = { code: 'PROFILE_UNKNOWN', message: 'No such profile.' }
+  const { environment } = await fakeApi(t, () => [409, { error }])
+  const { stderr } = await runWith(environment, 'job', 'submit', '/a.py', '--profile', 'x')
+  t.equal(stderr, 'atelier: --profile: No such profile.\n')
 })

@@ -36,6 +36,8 @@ export interface ProviderClaims {
 /** Decides which users get an account from the site's program, and asks the Launcher to run it. */
 export class FirstAccounts {
   readonly #deps: FirstAccountsDeps
+  /** The accounts that are being created, so that two tabs of one user create one. */
+  readonly #creating = new Map<string, Promise<void>>()
 
   constructor(deps: FirstAccountsDeps) {
     this.#deps = deps
@@ -61,8 +63,13 @@ export class FirstAccounts {
       throw new AtelierError('ACCOUNT_REFUSED', message)
     }
     const groups = said?.identity.groups ?? []
-    await createAccount({ user, method: signIn.method, groups, claims: said?.claims ?? {} })
-    recordAccount(audit, user, signIn)
+    const creation =
+      this.#creating.get(user) ??
+      createAccount({ user, method: signIn.method, groups, claims: said?.claims ?? {} })
+        .then(() => recordAccount(audit, user, signIn))
+        .finally(() => this.#creating.delete(user))
+    this.#creating.set(user, creation)
+    await creation
   }
 }
 

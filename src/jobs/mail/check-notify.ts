@@ -18,9 +18,10 @@ export async function checkNotify(
 ): Promise<void> {
   if (request.notify === undefined) return
   const problem = await problemOf(deps, user, request)
-  if (problem !== undefined) throw new AtelierError('BAD_REQUEST', `notify: ${problem}`)
+  if (problem !== undefined) throw new AtelierError('BAD_REQUEST', problem)
 }
 
+/** Returns the problem after the name of its field, as in `notify.mail: …`. */
 async function problemOf(
   { live: { config }, store }: NotifyDeps,
   user: string,
@@ -28,13 +29,16 @@ async function problemOf(
 ): Promise<string | undefined> {
   const { mail = false, documentTo = [], files = [], webhookFormat } = notify
   if (webhookFormat !== undefined && webhook === null)
-    return `The format ${webhookFormat} needs the URL of a webhook.`
-  if (files.length > 0 && documentTo.length === 0) return 'Name the readers that get these files.'
+    return `notify.webhookFormat: The format ${webhookFormat} needs the URL of a webhook.`
+  if (files.length > 0 && documentTo.length === 0)
+    return 'notify.documentTo: Name the readers that get these files.'
   if (!mail && documentTo.length === 0) return undefined
-  if (config.mail.host === undefined) return NO_MAIL
+  if (config.mail.host === undefined)
+    return `notify.${documentTo.length > 0 ? 'documentTo' : 'mail'}: ${NO_MAIL}`
   if (mail && addressOf(user, (await store.settingsOf(user)).email, config) === undefined)
-    return NO_ADDRESS
+    return `notify.mail: ${NO_ADDRESS}`
   if (documentTo.length > 0 && !hasDocument(kind) && files.length === 0)
-    return 'Only reports and notebooks have a document to send. Name the files for the readers.'
-  return documentTo.flatMap((reader) => readerProblem(reader, config) ?? [])[0]
+    return 'notify.files: Only reports and notebooks have a document to send. Name the files for the readers.'
+  const [problem] = documentTo.flatMap((reader) => readerProblem(reader, config) ?? [])
+  return problem && `notify.documentTo: ${problem}`
 }

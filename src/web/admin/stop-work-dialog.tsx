@@ -32,7 +32,7 @@ export function StopWorkDialog({
       onClose={onClose}
     >
       <Text>
-        This stops {workName(work)}.{' '}
+        This stops {workName(work)}, with the id {id}.{' '}
         {kind === 'session'
           ? `Unsaved work may be lost. ${user} is not asked first.`
           : `It does not restart automatically. ${user} is not asked first.`}

@@ -25,6 +25,7 @@ import { describeNeeds, offerOfApp } from './ide-offers.ts'
 import { offeredVersions, usesLanguage } from './offered-versions.ts'
 import { offeredIde, rememberIde } from './remembered-ide.ts'
 import { sessionsLeft, type SessionsLeft } from './sessions-left.ts'
+import { useFolderCheck } from './use-folder-check.ts'
 import { useVersionChoice, VersionChoice } from './version-choice.tsx'
 import { Problem } from '../shell/load-problem.tsx'
 
@@ -49,6 +50,8 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
     isRstudio: chosen === 'rstudio',
   })
   const create = useCreateSession()
+  const folderCheck = useFolderCheck()
+  const isPending = create.isPending || folderCheck.isPending
   const reported = problemsByField(create.error, RESOURCE_FIELDS)
   const [tried, setTried] = useState(false)
   const problem = useRef<HTMLDivElement>(null)
@@ -65,7 +68,7 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
     const first = form.current?.querySelector<HTMLElement>('[aria-invalid="true"]')
     if (first != null) first.focus()
     else problem.current?.scrollIntoView({ block: 'nearest' })
-  }, [tried, create.error])
+  }, [tried, create.error, folderCheck.missing])
 
   // Preselected once: the choice must not change when another IDE becomes ready.
   if (chosen === null && offered !== undefined) {
@@ -78,7 +81,7 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
 
   const submit = (event: FormEvent): void => {
     event.preventDefault()
-    if (chosen === null || left.isReached || create.isPending) return
+    if (chosen === null || left.isReached || isPending) return
     setTried(true)
     const problems = { ...resources.problems, ...entries.problems }
     if (pathProblem(folder) !== undefined) return
@@ -95,7 +98,11 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
       python,
       ...resources.wanted,
     }
-    create.mutate(name.trim() === '' ? wanted : { ...wanted, name: name.trim() })
+    const start = () =>
+      create.mutate(name.trim() === '' ? wanted : { ...wanted, name: name.trim() })
+    // Other clusters and images may have folders that the page Files cannot see.
+    if (place.folder === undefined || runsElsewhere(resources) || siteImageOf(resources)) start()
+    else folderCheck.run(place.folder, start)
   }
 
   return (
@@ -117,7 +124,13 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
             value={typedFolder}
             start={null}
             onChange={setFolder}
-            error={tried ? pathProblem(folder) : undefined}
+            error={
+              folderCheck.missing === folder.trim()
+                ? 'This folder does not exist.'
+                : tried
+                  ? pathProblem(folder)
+                  : undefined
+            }
           />
           <TextInput
             label="Name (optional)"
@@ -135,7 +148,7 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
           </Problem>
         )}
         <DialogButtons onCancel={onCancel} className={dialog['buttons']}>
-          <Button type="submit" disabled={!usable || left.isReached} loading={create.isPending}>
+          <Button type="submit" disabled={!usable || left.isReached} loading={isPending}>
             Start session
           </Button>
         </DialogButtons>

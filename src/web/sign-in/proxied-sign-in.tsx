@@ -1,5 +1,6 @@
 import { Button, Group, Text } from '@mantine/core'
 import { useEffect, type ReactNode } from 'react'
+import { ApiError } from '../api/api.ts'
 import { SignInProblem } from './sign-in-problem.tsx'
 
 /**
@@ -21,10 +22,15 @@ export function ProxiedSignIn({
     if (automatic) onSignIn()
   }, [automatic, onSignIn])
   if (automatic) return null
+  const isRefused =
+    error instanceof ApiError &&
+    error.status >= 400 &&
+    error.status < 500 &&
+    error.code !== 'SIGN_IN_TIMED_OUT'
   return (
     <>
       {error !== null && <SignInProblem error={error} />}
-      {error !== null && signInUrl === null && (
+      {isRefused && signInUrl === null && (
         <Text>
           Atelier uses the sign-in of your organisation. Open Atelier at the address that you were
           given, or ask your administrator.

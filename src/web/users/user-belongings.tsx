@@ -4,6 +4,7 @@ import { Link } from 'wouter'
 import type { UserDetailsJson } from '../../api/users/user-json.ts'
 import { StopWorkButton } from '../admin/stop-work-button.tsx'
 import { useMay } from '../admin/use-may.ts'
+import { whatRuns } from '../admin/work-words.ts'
 import { formatDay, formatExactly } from '../format/format-moment.ts'
 import { TinyButton } from '../shell/buttons.tsx'
 import { QuestionDialog } from '../shell/question-dialog.tsx'
@@ -39,7 +40,7 @@ export function UserBelongings({ user }: { user: UserDetailsJson }): ReactNode {
         items={user.sessions.map(({ id, name, ide, state }) => ({
           id,
           title: name ?? id,
-          note: `${ide}, ${state}`,
+          note: `${whatRuns({ what: ide })}, ${state}, id ${id}`,
           action: may('stop') && (
             <StopWorkButton
               listKey={[USERS_KEY]}
@@ -53,7 +54,7 @@ export function UserBelongings({ user }: { user: UserDetailsJson }): ReactNode {
         items={user.failedSessions.map(({ id, name, ide, reason, at }) => ({
           id,
           title: name ?? id,
-          note: `${ide}, ${formatExactly(at)}. ${reason ?? ''}`,
+          note: `${whatRuns({ what: ide })}, ${formatExactly(at)}. ${reason ?? ''}`,
           action: may('logs') && <FailedLogButton user={user.name} id={id} name={name ?? id} />,
         }))}
       />
@@ -69,7 +70,7 @@ export function UserBelongings({ user }: { user: UserDetailsJson }): ReactNode {
           ) : (
             name
           ),
-          note: state,
+          note: `${state}, id ${id}`,
           action: may('stop') && (
             <StopWorkButton
               listKey={[USERS_KEY]}

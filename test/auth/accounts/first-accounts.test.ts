@@ -40,6 +40,12 @@ t.test('the program for accounts gets the new user with groups and claims', asyn
   ])
 })
 
+t.test('two sign-ins of one new user at the same time create one account', async (t) => {
+  const { accounts, created, events } = stage(t)
+  await Promise.all([accounts.provide('ann', arrival), accounts.provide('ann', arrival)])
+  t.strictSame([created.length, events.length], [1, 1])
+})
+
 t.test('the audit log has each created account', async (t) => {
   const { accounts, events } = stage(t)
   for (const name of ['ann', 'bob']) await accounts.provide(name, arrival)

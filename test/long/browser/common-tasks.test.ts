@@ -148,6 +148,26 @@ await t.test('a new schedule shows its time at once, and its job runs', async (t
   t.equal(job.exitCode, 0)
 })
 
+await t.test(
+  'the dialog refuses a mistyped folder, and terminals name one that is gone',
+  async (t) => {
+    await page.goto(atelier.address)
+    await button('New session').click()
+    await dialog.getByRole('radio', { name: 'JupyterLab', exact: true }).press('Space')
+    await dialog.getByRole('textbox', { name: 'Folder (optional)' }).fill('~/studdy')
+    await button('Start session').click()
+    await dialog.getByText('This folder does not exist.').waitFor()
+    t.match((await user.request('GET', '/api/v1/sessions')).body, { items: { length: 0 } })
+    await dialog.getByRole('textbox', { name: 'Folder (optional)' }).fill('~/study')
+    await button('Start session').click()
+    await page.waitForURL(/\/s\/\w+\/lab/, { waitUntil: 'commit' })
+
+    const { url } = await user.start('vscode', 'Active', { folder: `${study}-gone` })
+    await page.goto(atelier.address + url)
+    await (await openTerminal(page)).getByText('study-gone does not exist').waitFor()
+  },
+)
+
 await t.test('a user finds a deleted cell among the versions', async (t) => {
   const session = await user.start('jupyterlab')
   const notebook = new NotebookPage(await context.newPage())
