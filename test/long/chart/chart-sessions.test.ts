@@ -230,8 +230,12 @@ t.test('people use sessions while their cluster changes', async (t) => {
   await t.test('the volume of the homes has a name without user and pod', async (t) => {
     const user = new ApiUser({ address, cookie })
     await until(async () => (await user.request('GET', '/api/v1/files')).status === 200)
-    const { body } = await user.request('GET', '/api/v1/files/disk')
-    t.has(body, { use: { fileSystem: { name: '/home (shared volume)' } } })
+    // A slow measurement gives null.
+    const use = await until(
+      async () =>
+        (await user.request<{ use: object | null }>('GET', '/api/v1/files/disk')).body.use,
+    )
+    t.has(use, { fileSystem: { name: '/home (shared volume)' } })
   })
 
   await t.test(
