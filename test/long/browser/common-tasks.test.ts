@@ -162,9 +162,10 @@ await t.test(
     await button('Start session').click()
     await page.waitForURL(/\/s\/\w+\/lab/, { waitUntil: 'commit' })
 
-    const { url } = await user.start('vscode', 'Active', { folder: `${study}-gone` })
+    const { url } = await user.start('jupyterlab', 'Active', { folder: `${study}-gone` })
     await page.goto(atelier.address + url)
-    await (await openTerminal(page)).getByText('study-gone does not exist').waitFor()
+    await page.locator('.jp-LauncherCard').getByText('Terminal').click()
+    await page.locator('.xterm-rows').getByText('study-gone does not exist').waitFor()
   },
 )
 
