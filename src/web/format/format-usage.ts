@@ -1,3 +1,5 @@
+import { formatCount } from '../../system/formats/format-count.ts'
+
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'] as const
 
 /** Formats bytes in the largest fitting binary unit, with one decimal below ten: `512 MiB`, `1.5 GiB`. */
@@ -20,10 +22,11 @@ export function formatPercent(percent: number): string {
   return `${rounded(percent)} %`
 }
 
-/** Formats a percentage of one processor with the limit, if there is one: `150 % (limit 400 %)`. */
+/** Formats the use of processors with their limit, `1.5 of 4 CPUs`, or as a percentage if there is none. */
 export function formatPercentOf(percent: number, processors: number | null): string {
   if (processors === null) return formatPercent(percent)
-  return `${formatPercent(percent)} (limit\u00a0${Math.round(processors * 100)}\u00a0%)`
+  const used = Number((percent / 100).toFixed(percent < 100 ? 2 : 1))
+  return `${used} of ${formatCount(processors, 'CPU')}`
 }
 
 function rounded(percent: number): string {

@@ -126,7 +126,7 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
             onChange={setFolder}
             error={
               folderCheck.missing === folder.trim()
-                ? 'This folder does not exist.'
+                ? 'This folder does not exist, or you cannot read it.'
                 : tried
                   ? pathProblem(folder)
                   : undefined

@@ -93,7 +93,7 @@ profiles = ["large", "small"]
     await page.goto(address)
     const row = page.getByRole('row', { name: 'JupyterLab', exact: true }).first()
     await row.getByText(/ of 4 GiB$/).waitFor()
-    await row.getByText(/\(limit\s400\s%\)$/).waitFor()
+    await row.getByText(/ of 4 CPUs$/).waitFor()
     await newSession.click()
     await dialog.getByText('You have 1 of 2 sessions. You can start 1 more.').waitFor()
     t.ok(await start.isEnabled())

@@ -156,7 +156,7 @@ await t.test(
     await dialog.getByRole('radio', { name: 'JupyterLab', exact: true }).press('Space')
     await dialog.getByRole('textbox', { name: 'Folder (optional)' }).fill('~/studdy')
     await button('Start session').click()
-    await dialog.getByText('This folder does not exist.').waitFor()
+    await dialog.getByText('This folder does not exist').waitFor()
     t.match((await user.request('GET', '/api/v1/sessions')).body, { items: { length: 0 } })
     await dialog.getByRole('textbox', { name: 'Folder (optional)' }).fill('~/study')
     await button('Start session').click()
@@ -241,5 +241,9 @@ await t.test('a user works on a project in VS Code, with jobs and a web app', as
   await page.getByRole('menuitem', { name: 'Connect from your computer…' }).click()
   await page.getByText('thesis.atelier').first().waitFor()
   await manualPicture('ssh', { page, height: 800 })
-  t.strictSame(ownErrors, [])
+  t.match(
+    ownErrors.join('\n'),
+    /^\/api\/v1\/files: .* 404 .*$/,
+    'only the mistyped folder is an error',
+  )
 })

@@ -66,8 +66,8 @@ t.test('shows usage together with its limit', async (t) => {
   t.equal(formatBytesOf(300 * 2 ** 20, 1.5 * GIB), '300 MiB of 1.5 GiB')
   t.equal(formatBytesOf(0, 700 * 2 ** 20), '0 B of 700 MiB')
   t.equal(formatBytesOf(GIB, null), '1.0 GiB')
-  t.equal(formatPercentOf(142.4, 4), '142 % (limit\u00a0400\u00a0%)')
-  t.equal(formatPercentOf(0.2, 0.5), '< 1 % (limit\u00a050\u00a0%)')
+  t.equal(formatPercentOf(142.4, 4), '1.4 of 4 CPUs')
+  t.equal(formatPercentOf(0.2, 0.5), '0 of 0.5 CPUs')
   t.equal(formatPercentOf(3, null), '3 %')
 })
 

@@ -12,13 +12,16 @@ export function formatCommandLine({
   return [script ?? command ?? '', ...args].map(quoted).join(' ')
 }
 
-/** Describes the current or total usage of a job: `CPU 35 % (limit 200 %), 1.2 of 4 GiB memory`; null if unknown. */
+/** Describes the current or total usage of a job: `0.35 of 2 CPUs, 1.2 of 4 GiB memory`; null if unknown. */
 export function usedWords(job: JobView): string | null {
   const { cpuPercent, memoryBytes, cpuSeconds, peakMemoryBytes, endedAt } = job
   const words =
     endedAt === null
       ? [
-          cpuPercent === null ? null : `CPU ${formatPercentOf(cpuPercent, job.limits.cpus)}`,
+          cpuPercent === null
+            ? null
+            : formatPercentOf(cpuPercent, job.limits.cpus) +
+              (job.limits.cpus === null ? ' CPU' : ''),
           memoryBytes === null
             ? null
             : `${formatBytesOf(memoryBytes, job.limits.memoryBytes)} memory`,

@@ -37,7 +37,7 @@ t.test(
     const GIB = 2 ** 30
     const limits = { cpus: 2, memoryBytes: 4 * GIB }
     const running = jobView({ cpuPercent: 35, memoryBytes: 1.2 * GIB, limits })
-    t.equal(usedWords(running), 'CPU 35 % (limit\u00a0200\u00a0%), 1.2 of 4 GiB memory')
+    t.equal(usedWords(running), '0.35 of 2 CPUs, 1.2 of 4 GiB memory')
     const endedAt = new Date().toISOString()
     t.equal(
       usedWords(jobView({ endedAt, cpuSeconds: 187, peakMemoryBytes: GIB })),
