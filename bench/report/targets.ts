@@ -11,18 +11,18 @@ interface Target {
 
 const TARGETS: readonly Target[] = [
   {
-    target: 'first result in JupyterLab, first visit: at most 0.6 times the time of JupyterHub',
+    target: 'first result in JupyterLab, first visit: at most 0.45 times the time of JupyterHub',
     benchmark: 'first-result',
     unit: 'x',
     value: figure('JupyterLab, first visit: time compared with jupyterhub'),
-    holds: (value) => value <= 0.6,
+    holds: (value) => value <= 0.45,
   },
   {
-    target: 'first result in JupyterLab, returning user: at most 0.6 times the time of JupyterHub',
+    target: 'first result in JupyterLab, returning user: at most 0.45 times the time of JupyterHub',
     benchmark: 'first-result',
     unit: 'x',
     value: figure('JupyterLab, returning user: time compared with jupyterhub'),
-    holds: (value) => value <= 0.6,
+    holds: (value) => value <= 0.45,
   },
   {
     target: 'download of the home page: at most 0.35 MB',
