@@ -9,7 +9,7 @@ const FLAGS: Readonly<Record<string, string>> = {
   environment: '--env',
   fields: '--field',
   scopes: '--scope',
-  expiresAt: '--expires',
+  expiresInDays: '--expires',
   documentTo: '--send-to',
   files: '--send-file',
 }
