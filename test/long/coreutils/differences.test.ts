@@ -24,9 +24,9 @@ await t.test("Ubuntu's mkdir in a team folder", async (t) => {
   await useUutils(t, 'mkdir')
   t.equal(isMkdirWrong(), true, 'the trial notices the other one')
 
-  // The wrong mode depends on the ids in the ACL.
-  const ids = new Set([1000, 1001, ann.uid, bob.uid])
-  const editors = [...ids].map((id) => ({ ...grant(ann, 'editor'), id }))
+  // The wrong mode depends on the bytes of the highest id in the ACL. This one gives the sticky bit, and 1024 to 1279 do not.
+  const ids = [ann.uid, bob.uid, 66_536]
+  const editors = ids.map((id) => ({ ...grant(ann, 'editor'), id }))
   const { at, apply } = team(editors)
   await runAs(ann, ['mkdir', at('results')])
   await as(ann, () => writeFileSync(at('results/old'), ''))
