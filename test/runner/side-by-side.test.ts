@@ -34,3 +34,9 @@ t.test('a test of the cluster in which no request may fail has no neighbour', as
   t.equal(nextToStart(['test/long/services/single-node-routing.test.ts'], [FILES]), undefined)
   t.ok(nextToStart(['test/long/cluster/one-hop.test.ts'], [FILES]))
 })
+
+t.test('only one lab runs at a time', async (t) => {
+  const lab = 'test/long/chaos-lab/lab.test.ts'
+  t.equal(nextToStart(['test/long/chaos-lab-slurm/lab.test.ts', FILES], [lab]), FILES)
+  t.equal(nextToStart([lab], [FILES]), lab)
+})

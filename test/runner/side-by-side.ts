@@ -10,6 +10,9 @@ const SHARES_KUBERNETES =
 const RUNS_ALONE =
   /^test\/long\/(course\/|kubernetes-load\/|setup\/|services\/single-node-routing\.|upgrade\/node-by-node\.|cluster\/(balancers|dead-links|node-without-service|rolling-\w+)\.)/
 
+/** All labs use the same uids and /tmp, so each would report the temporary files of another as leftovers. */
+const IS_LAB = /^test\/long\/chaos-lab/
+
 /** Returns whether a test needs the machine's network: installations for the registries, and Kubernetes for its pods. */
 export function usesMachineNetwork(name: string): boolean {
   return /^test\/long\/(installation|tour)\//.test(name) || SHARES_KUBERNETES.test(name)
@@ -25,7 +28,9 @@ export function nextToStart(
   running: readonly string[],
 ): string | undefined {
   const excludes = (a: string, b: string) =>
-    RUNS_ALONE.test(a) || (SHARES_KUBERNETES.test(a) && usesMachineNetwork(b))
+    RUNS_ALONE.test(a) ||
+    (SHARES_KUBERNETES.test(a) && usesMachineNetwork(b)) ||
+    (IS_LAB.test(a) && IS_LAB.test(b))
   const free = waiting.filter((a) => !running.some((b) => excludes(a, b) || excludes(b, a)))
   return (
     free.find((name) => SHARES_KUBERNETES.test(name)) ?? free.find(usesMachineNetwork) ?? free[0]
