@@ -96,7 +96,7 @@ profiles = ["large", "small"]
     await row.getByText(/ of 4 CPUs$/).waitFor()
     await newSession.click()
     await dialog.getByText('You have 1 of 2 sessions. You can start 1 more.').waitFor()
-    t.ok(await start.isEnabled())
+    t.ok(await until(() => start.isEnabled()))
   })
 
   await t.test('it explains a reached limit, and updates when a session stops', async (t) => {
