@@ -31,9 +31,14 @@ export async function startAtelier(
 
 /** Starts the data plane of the earlier commit, like `startAtelier`. */
 export async function startEarlier(workplace: Workplace, upstreams: Upstreams): Promise<Contender> {
-  const script = join(earlierCheckout(), 'dist', 'bench', 'contenders', 'atelier-process.js')
+  const script = scriptOf(earlierCheckout())
   const { program, port, cookie } = await startProcess(workplace, upstreams, { script })
   return { name: 'earlier', program, portOf: () => port, headers: { cookie } }
+}
+
+/** Returns the script of the data plane in a checkout. Each checkout needs its own, because the script imports its source. */
+export function scriptOf(checkout: string): string {
+  return join(checkout, 'dist/bench/contenders/atelier-process.js')
 }
 
 /** Starts a data plane. BENCH_NODE_OPTIONS_ plus the node name in capitals sets its Node.js options. */

@@ -1,10 +1,8 @@
 import { randomBytes } from 'node:crypto'
-import { cpSync, symlinkSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Upstream, Upstreams } from '../upstream/upstream.ts'
 import { freePort, type Workplace } from '../workplace.ts'
-import { startProcess } from './atelier.ts'
+import { scriptOf, startProcess } from './atelier.ts'
 import { startBalancer } from './balancers.ts'
 import { startConfigurableHttpProxy } from './configurable-http-proxy.ts'
 import type { Contender, ContenderName, StartContender } from './contender.ts'
@@ -56,7 +54,7 @@ async function startNodes(workplace: Workplace, upstreams: Upstreams, checkout: 
     sessions.map(({ id, path }) => [id, { kind: 'socket', path } as const]),
   )
   const holders = Object.fromEntries(sessions.map(({ id, node }) => [id, node]))
-  const script = scriptWith(workplace, checkout)
+  const script = scriptOf(checkout)
   const nodes = await Promise.all(
     NODES.map((node) =>
       startProcess(workplace, upstreams, {
@@ -68,13 +66,4 @@ async function startNodes(workplace: Workplace, upstreams: Upstreams, checkout: 
   )
   const headers: Contender['headers'] = { cookie: nodes[0]?.cookie ?? '' }
   return { ports: Object.values(ports), programs: nodes.map(({ program }) => program), headers }
-}
-
-/** Returns today's script of a node on the source of a checkout, whose own script may not know several holders. */
-function scriptWith(workplace: Workplace, checkout: string): string {
-  const folder = workplace.folder(`nodes-${randomBytes(4).toString('hex')}`)
-  cpSync(join(CHECKOUT, 'dist/bench'), join(folder, 'bench'), { recursive: true })
-  symlinkSync(join(checkout, 'dist/src'), join(folder, 'src'))
-  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
-  return join(folder, 'bench/contenders/atelier-process.js')
 }
