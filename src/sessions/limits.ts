@@ -1,11 +1,14 @@
 import type { Config } from '../config.ts'
 import type { IdeName } from '../config/ide-names.ts'
 import { AtelierError } from '../errors.ts'
-import type { SessionLimits } from './session.ts'
+import type { Session, SessionLimits } from './session.ts'
 
 /** How long the groups of a user are cached, in ms. */
 const FRESH_MS = 60_000
 const NEVER = { stopIdleAfter: 0, maximumAge: 0 } as const
+/** The default idle limits, in seconds. The first outlasts a long weekend, and the second frees what others wait for. */
+const STOP_IDLE_AFTER = 4 * 86_400
+const STOP_SCARCE_AFTER = 8 * 3600
 
 /** Limits on idle time and age, in ms. For the last two, 0 means never. */
 export interface IdleLimits {
@@ -72,19 +75,22 @@ export class Limits {
 
   /**
    * Returns the idle limits of this user from the cached groups, without waiting. While the groups
-   * are unknown, sessions are never stopped.
+   * are unknown, sessions are never stopped. Without `session`, returns those of an ordinary one.
    */
-  idleLimitsOf(user: string): IdleLimits {
+  idleLimitsOf(user: string, session?: Pick<Session, 'location' | 'options'>): IdleLimits {
     const config = this.#configured()
     const { limits } = config
     const idleAfter = config.sessions.idle_after_seconds * 1000
     const groups = nameGroups(limits) ? this.#knownGroups(user) : { names: [], since: 0 }
     if (groups === undefined) return { idleAfter, ...NEVER }
     const { stopIdleAfter, maximumAge } = userLimits(limits, user, groups.names)
+    const isScarce = session?.location?.kind === 'address' || (session?.options?.gpus ?? 0) > 0
+    const common =
+      config.sessions.stop_idle_after_seconds ?? (isScarce ? STOP_SCARCE_AFTER : STOP_IDLE_AFTER)
     return {
       since: groups.since,
       idleAfter,
-      stopIdleAfter: stopIdleAfter ?? config.sessions.stop_idle_after_seconds * 1000,
+      stopIdleAfter: stopIdleAfter ?? common * 1000,
       maximumAge: maximumAge ?? config.sessions.maximum_age_seconds * 1000,
     }
   }
@@ -97,7 +103,7 @@ export class Limits {
     const { limits, sessions } = this.#configured()
     const {
       idle_after_seconds: idle,
-      stop_idle_after_seconds: stop,
+      stop_idle_after_seconds: stop = STOP_SCARCE_AFTER,
       maximum_age_seconds: age,
     } = sessions
     const common = [idle, stop, age].map((seconds) => seconds * 1000)

@@ -139,8 +139,24 @@ t.test('does not look up groups if no limit table names a group', async (t) => {
     groupsOf: async (user) => (asked.push(user), []),
   })
   t.match(await limits.of('ada'), { sessions: 3 })
-  t.match(limits.idleLimitsOf('ada'), { stopIdleAfter: 28_800_000, maximumAge: 0 })
+  t.match(limits.idleLimitsOf('ada'), { stopIdleAfter: 345_600_000, maximumAge: 0 })
   t.same(asked, [])
+})
+
+t.test('by default only a session that holds something scarce is stopped overnight', async (t) => {
+  const plain = { location: { kind: 'socket', path: '/s' }, options: null } as const
+  const sessions = [
+    plain,
+    { ...plain, options: { gpus: 1 } },
+    { ...plain, location: { kind: 'address', host: 'c1', port: 1 } },
+  ] as const
+  const hours = (...settings: string[]) => {
+    const limits = new Limits({ configured: () => config(...settings), groupsOf: async () => [] })
+    return sessions.map((session) => limits.idleLimitsOf('ada', session).stopIdleAfter / 3_600_000)
+  }
+  t.strictSame(hours(), [96, 8, 8])
+  t.strictSame(hours('sessions.stop_idle_after_seconds=28800'), [8, 8, 8], 'a site’s value stays')
+  t.strictSame(hours('limits.ada.stop_idle_after_seconds=86400'), [24, 24, 24])
 })
 
 t.test('no session is stopped before the groups of its user are known', async (t) => {
@@ -161,7 +177,7 @@ t.test('changed groups change the limits from the moment they are known', async 
   clock.now += 100_000
   clock.elapsed += 100_000
   await limits.of('ada')
-  t.match(limits.idleLimitsOf('ada'), { stopIdleAfter: 28_800_000, since: 1_200_000 })
+  t.match(limits.idleLimitsOf('ada'), { stopIdleAfter: 345_600_000, since: 1_200_000 })
 })
 
 t.test('the limit message says how many sessions the user has and what to do', async (t) => {

@@ -25,7 +25,9 @@ const limitsResponse = z
     sshForwarding: z.boolean().describe('Whether SSH can forward ports for you.'),
     stopIdleAfterSeconds: z
       .number()
-      .describe('A session is stopped after this idle time; 0 means never.'),
+      .describe(
+        'A session is stopped after this idle time; 0 means never. The default is shorter with a GPU or on an external cluster.',
+      ),
     maximumAgeSeconds: z.number().describe('A session is stopped at this age; 0 means never.'),
   })
   .meta({ id: 'Limits', description: 'Your limits and current use.' })

@@ -47,8 +47,12 @@ export function deadlineJson({ at, reason }: Deadline) {
 
 export const keptActiveResponse = z
   .object({
-    sign: z.enum(BUSY_SIGNS).describe('`ide` is a busy kernel or R.'),
-    programs: textList.describe('The names of the programs in terminals, if they are known.'),
+    sign: z
+      .enum(BUSY_SIGNS)
+      .describe(
+        '`terminal` is a program of the user, also one in the background. `ide` is a busy kernel or R.',
+      ),
+    programs: textList.describe('The names of these programs, if they are known.'),
     since: time,
   })
   .describe('Set while work keeps a session active without its user.')

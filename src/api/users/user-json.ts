@@ -64,7 +64,9 @@ const limitsResponse = z.object({
   diskBytes: z.number().nullable().describe('The quota that Atelier sets for the home.'),
   stopIdleAfterSeconds: z
     .number()
-    .describe('A session is stopped after this idle time; 0 means never.'),
+    .describe(
+      'A session is stopped after this idle time; 0 means never. The default is shorter with a GPU or on an external cluster.',
+    ),
   maximumAgeSeconds: z.number().describe('A session is stopped at this age; 0 means never.'),
 })
 

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { CLUSTER_NAME, KEY_FACTS, seconds, secondsOrNever } from '../key-facts.ts'
+import { CLUSTER_NAME, KEY_FACTS, seconds, secondsOrNever, YEAR_SECONDS } from '../key-facts.ts'
 
 export const sessionsTable = z
   .strictObject({
@@ -19,11 +19,15 @@ export const sessionsTable = z
       least: 60,
       reloadable: true,
     }),
-    stop_idle_after_seconds: secondsOrNever(
-      28_800,
-      300,
-      'Atelier stops a session that is unused for this long and computes nothing. An open tab alone does not count as use. 0 means never.',
-    ),
+    stop_idle_after_seconds: z.int().min(0).max(YEAR_SECONDS).optional().register(KEY_FACTS, {
+      description:
+        'Atelier stops a session that is unused for this long and computes nothing. An open tab alone does not count as use. 0 means never.',
+      otherwise: '4 days, or 8 hours for a session that holds a GPU or runs on an external cluster',
+      example: 28_800,
+      unit: 'seconds',
+      least: 300,
+      reloadable: true,
+    }),
     maximum_age_seconds: secondsOrNever(
       0,
       600,

@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { readText } from '../../system/files/file-access.ts'
 import type { JobPort, JobUsage } from '../service/job.ts'
+import { BackgroundPrograms } from '../plugins/kit/background-programs.ts'
 import { cgroupsOfJob, readMemoryKills } from '../plugins/kit/cgroup-memory.ts'
 import {
   cpuPercent,
@@ -28,6 +29,7 @@ interface SessionProcessesDeps {
 /** The processes of the agent's session, which the local plugin would also count as those of one job. */
 export class SessionProcesses {
   readonly #deps: SessionProcessesDeps
+  readonly #background = new BackgroundPrograms()
   #leader: Leader | null = null
   #sample: UsageSample = { at: performance.now(), cpuSeconds: 0 }
   #usage: Omit<JobUsage, 'id'> | undefined
@@ -61,7 +63,7 @@ export class SessionProcesses {
       virtualBytes: bytes('virtualBytes'),
       peakBytes: memory.reduce((largest, { peakBytes }) => Math.max(largest, peakBytes), 0),
       memoryKills: readMemoryKills(cgroupsOfJob(readText('/proc/self/cgroup') ?? '')),
-      ...measureTerminals(processes),
+      ...measureTerminals(processes, this.#background.find(processes)),
     }
     this.#sample = sample
     return this.#usage

@@ -271,7 +271,7 @@ export interface JobUsage {
   readonly memoryKills?: MemoryKills | undefined
   /** The number of the job's terminals in which a program other than a shell, editor or pager is running; null if unknown. */
   readonly terminalPrograms: number | null
-  /** The names of these programs, without those that provably wait for the keyboard; missing if unknown. */
+  /** The names of programs that may be working, in terminals or in the background; missing if unknown. */
   readonly workingPrograms?: readonly string[] | undefined
   /** How busy its GPUs are, in percent of one; null if unknown. Missing unless its plugin has assigned GPUs to it. */
   readonly gpuPercent?: number | null | undefined

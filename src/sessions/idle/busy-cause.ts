@@ -3,7 +3,7 @@ export const BUSY_SIGNS = ['terminal', 'ide', 'gpu', 'processor'] as const
 
 export interface BusyCause {
   readonly sign: (typeof BUSY_SIGNS)[number]
-  /** The names of the programs in terminals; empty for other signs, or if the back end names none. */
+  /** The names of the user's programs, in terminals or in the background; empty for other signs, or if the back end names none. */
   readonly programs: readonly string[]
 }
 
@@ -30,7 +30,7 @@ export function keptActive({
 export function describeCause({ sign, programs }: BusyCause): string {
   switch (sign) {
     case 'terminal':
-      return `${programs.join(', ') || 'a program'} in a terminal`
+      return programs.join(', ') || 'a program in a terminal'
     case 'ide':
       return 'running code in the IDE'
     case 'gpu':

@@ -140,7 +140,7 @@ export class MarkIdle implements Task {
   async #findCause(session: Session, signal: AbortSignal): ReturnType<BusySigns['findCause']> {
     const unused = Date.now() - this.#deps.activity.lastUsed(session).getTime()
     // The shorter of the two times after which an unused session changes its state.
-    const { idleAfter, stopIdleAfter } = this.#deps.watch.limitsOf(session.user)
+    const { idleAfter, stopIdleAfter } = this.#deps.watch.limitsOf(session)
     const patience = stopIdleAfter === 0 ? idleAfter : Math.min(idleAfter, stopIdleAfter)
     if (unused < patience / 2) return false
     return this.#deps.signs.findCause(session, patience, signal)
@@ -239,7 +239,7 @@ export class StopIdle implements Task {
       if (!this.#isDue(session)) continue
       // In the meantime the session may have become busy, or another node may have recorded its use
       // or its owner's wish to keep it.
-      const { stopIdleAfter } = this.#deps.watch.limitsOf(session.user)
+      const { stopIdleAfter } = this.#deps.watch.limitsOf(session)
       const cause = await this.#deps.signs.findCause(session, stopIdleAfter, signal)
       const [row] = await this.#deps.store.some([session.id])
       if (signal.aborted) return
@@ -258,7 +258,7 @@ export class StopIdle implements Task {
   async #stop(session: Session): Promise<void> {
     const { stopsFor } = this.#deps.watch.outlook(session)
     if (stopsFor === null || !this.#isDue(session)) return
-    const limits = this.#deps.watch.limitsOf(session.user)
+    const limits = this.#deps.watch.limitsOf(session)
     const stopReason = stopSentence(stopsFor, limits)
     const changed = await this.#deps.store.update(session.id, session.version, {
       desired: 'stopped',

@@ -62,9 +62,9 @@ export class IdleWatch {
     this.#lastLook = { now: this.#watchedSince, elapsed: this.#elapsed(), expected: 0 }
   }
 
-  /** Returns the current limits for sessions of this user. */
-  limitsOf(user: string): IdleLimits {
-    return this.#deps.limits.idleLimitsOf(user)
+  /** Returns the current limits of a session. */
+  limitsOf(session: Session): IdleLimits {
+    return this.#deps.limits.idleLimitsOf(session.user, session)
   }
 
   /** All times, for any user, after which a session changes its state, in ms. */
@@ -126,7 +126,7 @@ export class IdleWatch {
           this.#isBlind || this.#hasGap() ? now : Math.max(this.#watchedSince, seen?.since ?? 0),
       },
       now,
-      this.limitsOf(session.user),
+      this.limitsOf(session),
     )
   }
 

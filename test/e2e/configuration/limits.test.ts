@@ -34,7 +34,7 @@ t.test('limits apply to users and their sessions and change with SIGHUP', async 
     sessions: { used: 0, most: null },
     memoryBytes: null,
     ides: null,
-    stopIdleAfterSeconds: 28_800,
+    stopIdleAfterSeconds: 345_600,
   })
 
   await t.test('the limits of all users, a group and a single user are combined', async (t) => {

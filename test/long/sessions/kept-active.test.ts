@@ -21,9 +21,7 @@ t.test('a session says what keeps it active, and a prompt does not', async (t) =
     session,
     `(sleep 1d | SHELL=/bin/sh script -qec '${command}' /dev/null) >/dev/null 2>&1 &`,
   )
-  await until(async () =>
-    /Active +kept active by sleep in a terminal since 20/.test(await show(id)),
-  )
+  await until(async () => /Active +kept active by sleep since 20/.test(await show(id)))
   const { body } = await user.request<{ items: { keptActive?: object }[] }>(
     'GET',
     '/api/v1/dashboard/work',

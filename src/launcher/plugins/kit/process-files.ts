@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { systemCode } from '../../../errors.ts'
 
 /** How long a process that waits in the kernel may delay a read, in ms. Waits for a local disk end sooner. */
@@ -25,7 +25,10 @@ export function readGone<T>(read: () => T): T | undefined {
  * keeps the lock. A process that waits for a lost file server in mmap(2) or execve(2) does, which also makes ps(1) hang.
  * A plain read would stop this program for all users until that server returns.
  */
-export function readLocked(pid: number, file: 'cmdline' | 'environ' | 'stat'): Buffer | undefined {
+export function readLocked(
+  pid: number,
+  file: 'cmdline' | 'environ' | 'io' | 'stat',
+): Buffer | undefined {
   const path = `/proc/${pid}/${file}`
   if (!isWaiting(pid)) {
     stuck.delete(pid)
@@ -49,6 +52,17 @@ export function readSystemCalls(pid: number): readonly string[] | undefined {
     if (threads.length > MAX_THREADS || isWaiting(pid)) return undefined
     return threads.map((thread) => readFileSync(`/proc/${pid}/task/${thread}/syscall`, 'latin1'))
   })
+}
+
+/** Returns how many bytes a process and its ended children have read and written. Returns undefined like `readLocked`. */
+export function readTransferredBytes(pid: number): number | undefined {
+  const [, read, written] = /^rchar: (\d+)\nwchar: (\d+)/.exec(String(readLocked(pid, 'io'))) ?? []
+  return read === undefined ? undefined : Number(read) + Number(written)
+}
+
+/** Returns the file to which a process writes its standard output. Undefined if it has none, or hides it. */
+export function readOutputTarget(pid: number): string | undefined {
+  return readGone(() => readlinkSync(`/proc/${pid}/fd/1`))
 }
 
 /** True if a thread of the process is in an uninterruptible wait. Unlike `stat`, `status` needs no lock. */

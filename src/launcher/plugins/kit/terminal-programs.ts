@@ -1,5 +1,6 @@
 import type { ProcStat } from '../../../system/proc-stat.ts'
 import { type JobUsage, MAX_WORKING_PROGRAMS } from '../../service/job.ts'
+import type { BackgroundPrograms } from './background-programs.ts'
 import { hasCountdown, waitForKeyboard } from './keyboard-wait.ts'
 import { printableName } from './processes.ts'
 
@@ -9,21 +10,26 @@ import { printableName } from './processes.ts'
  */
 const WAITING = new Set(
   (
-    'bash,sh,dash,ash,ksh,zsh,fish,tcsh,csh,su,sudo,login,screen,tmux,tmux: client,' +
+    'bash,sh,dash,ash,ksh,zsh,fish,tcsh,csh,su,sudo,login,screen,tmux,tmux: client,tmux: server,' +
     'vi,vim,vim.basic,nvim,nano,emacs,less,more,most,man,sshd,sshd-session,sftp-server'
   ).split(','),
 )
 
 type TerminalProcess = Omit<ProcStat, 'startTime' | 'cpuTicks'>
 
-/** Counts the terminals of a job that run a program, and names the programs that may be working. */
+/** Counts the terminals of a job that run a program, and names the programs that may be working, also in the `background`. */
 export function measureTerminals(
   processes: readonly TerminalProcess[],
+  background?: ReturnType<BackgroundPrograms['find']>,
 ): Pick<JobUsage, 'terminalPrograms' | 'workingPrograms'> {
   const terminals = programsByTerminal(processes)
-  const names = terminals
-    .filter((programs) => !waitForKeyboard(withDescendants(programs, processes)))
-    .flatMap((programs) => programs.map(({ command }) => printableName(command)))
+  const names = [
+    ...terminals
+      .filter((programs) => !waitForKeyboard(withDescendants(programs, processes)))
+      .flat(),
+    ...(background?.detached.filter(({ command }) => !WAITING.has(command)) ?? []),
+    ...(background?.transferring ?? []),
+  ].map(({ command }) => printableName(command))
   return {
     terminalPrograms: terminals.length,
     workingPrograms: [...new Set(names)].slice(0, MAX_WORKING_PROGRAMS),

@@ -1,4 +1,5 @@
 import type { Log } from '../../../log.ts'
+import { BackgroundPrograms } from '../kit/background-programs.ts'
 import type { GpuAssignments } from './gpus/assignments.ts'
 import type { LocalJob } from './job.ts'
 import type { LocalJobs } from './jobs.ts'
@@ -26,6 +27,7 @@ interface JobUsageDeps {
 export class JobUsage implements UsageMeter {
   readonly #deps: JobUsageDeps
   #samples = new Map<string, UsageSample>()
+  readonly #background = new WeakMap<LocalJob, BackgroundPrograms>()
   #timer: NodeJS.Timeout | undefined
 
   constructor(deps: JobUsageDeps) {
@@ -73,6 +75,8 @@ export class JobUsage implements UsageMeter {
     const megabytes = (kind: 'residentBytes' | 'virtualBytes') =>
       memory.reduce((sum, each) => sum + each[kind], 0) / MEGABYTE
     const together = job.memory
+    const background = this.#background.get(job) ?? new BackgroundPrograms()
+    this.#background.set(job, background)
     return {
       cpuPercent: cpuPercent(before ?? now, now),
       cpuTime: now.cpuSeconds,
@@ -81,7 +85,7 @@ export class JobUsage implements UsageMeter {
       virtualMemory: megabytes('virtualBytes'),
       peakBytes: memory.reduce((largest, { peakBytes }) => Math.max(largest, peakBytes), 0),
       memoryKills: job.memoryKills,
-      ...measureTerminals(processes),
+      ...measureTerminals(processes, background.find(processes)),
       gpuPercent: this.#deps.gpus?.percentOf(id),
     }
   }
