@@ -21,6 +21,8 @@ export interface JobRetention {
   removeRows(days: number): Promise<number>
   /** Deletes the submitted texts that no job names. */
   removeTexts(): Promise<void>
+  /** Returns the size of the stored outputs of a user's ended jobs, without the jobs in `except`. */
+  storedBytes(user: string, except: readonly string[]): Promise<number>
   /** Returns which of these jobs exist. */
   existingIds(ids: readonly string[]): Promise<ReadonlySet<string>>
 }

@@ -1,3 +1,4 @@
+import { keepBallast } from '../system/files/ballast.ts'
 import { makeDataDirectory } from '../system/files/data-directory.ts'
 import { dataLock } from './data-lock.ts'
 import type { StartContext, Stops } from './start-context.ts'
@@ -11,6 +12,7 @@ export async function runUntilStopped(
   start: (stops: Stops) => Promise<void>,
 ): Promise<void> {
   makeDataDirectory(live.config.data.directory)
+  keepBallast(live.config.data.directory, log)
   const lock = dataLock(live.config)
   await lock.acquire()
   const stops: Stops = []

@@ -17,6 +17,7 @@ import { programFiles } from '../../system/program-files.ts'
 import { bindSmallPort } from '../../gateway/listen.ts'
 import { type NodeMessage, REPORT_WAITS } from '../../supervisor/messages.ts'
 import { lastingPath } from '../../supervisor/program-copy.ts'
+import { keepBallast } from '../../system/files/ballast.ts'
 import { systemdLink } from '../../system/systemd-link.ts'
 import { type ConfigOptions, followConfig } from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'
@@ -85,6 +86,8 @@ async function runOn(
     const listener = given ?? (own && Promise.resolve(own))
     const redirect = inherited.redirect ?? (await bound(redirectPort, 'server.redirect_port'))
     await prepare(context, live.config)
+    // `atelier start` has done this before it started its database.
+    if (parent === undefined) keepBallast(live.config.data.directory, log)
     const node = await startNode({
       live,
       files,

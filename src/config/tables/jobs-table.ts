@@ -32,7 +32,16 @@ const outputKeys = {
   history_days: days(365, 7, 'How long a job stays in the list after it ends.'),
   output_limit_mib: z.int().min(1).max(1_000_000).default(1024).register(KEY_FACTS, {
     description:
-      'How much output is kept for one job. Atelier discards output beyond this limit, and the job keeps running.',
+      'How much output is kept for one job. Beyond this limit, Atelier keeps only the end of the output, and the job keeps running.',
+    unit: 'MiB',
+    least: 10,
+    reloadable: true,
+  }),
+  user_output_limit_mib: z.int().min(1).max(100_000_000).optional().register(KEY_FACTS, {
+    description:
+      'How much output is kept for all jobs of one user. Beyond this limit, Atelier keeps only the beginning and the end of each output.',
+    otherwise: 'four times jobs.output_limit_mib',
+    example: 10_240,
     unit: 'MiB',
     least: 10,
     reloadable: true,

@@ -8,6 +8,7 @@ import type { JobBatch } from '../batch/job-batch.ts'
 import { lastErrorLine } from './last-error-line.ts'
 import type { OutputFiles } from './output-files.ts'
 import { OutputCollector } from './output-collector.ts'
+import { MIN_ROOM, type OutputRoom } from './output-room.ts'
 import { UsageCollector } from './usage-collector.ts'
 import type { UsageTotals } from './usage-writer.ts'
 
@@ -51,6 +52,7 @@ interface OutputTotals extends UsageTotals {
 
 interface FollowedJob {
   readonly id: string
+  readonly user: string
   /** The id of its Launcher job; null while unknown. */
   readonly jobId: string | null
   readonly exitCode?: number | null
@@ -58,10 +60,19 @@ interface FollowedJob {
 }
 
 interface Followed {
+  readonly user: string
   readonly output: OutputCollector
   readonly usage: UsageCollector
   /** Resolves when everything is stored, or following has stopped. */
   readonly kept: Promise<void>
+}
+
+export interface RoomRequest {
+  readonly user: string
+  readonly size: number
+  readonly needed: number
+  /** The sizes of the user's outputs that this node is storing, by job. They include this one. */
+  readonly growing: ReadonlyMap<string, number>
 }
 
 interface JobOutputsDeps {
@@ -70,9 +81,9 @@ interface JobOutputsDeps {
    * A lock held while writing, because two processes of one node must not write at the same time.
    */
   readonly lockFile: string
-  readonly launcher: Pick<LauncherClusters, 'get' | 'output' | 'usageOf'>
-  /** Returns the maximum number of bytes to store per job. */
-  readonly limit: () => number
+  readonly launcher: Pick<LauncherClusters, 'get' | 'output' | 'usageOf' | 'discardOutput'>
+  /** Returns how large an output may become. */
+  readonly room: (request: RoomRequest) => Promise<OutputRoom>
   /** Called with each measurement of a job. */
   readonly measured?: ((usage: JobUsage) => void) | undefined
   readonly log: Log
@@ -85,6 +96,8 @@ export class JobOutputs {
   readonly #deps: JobOutputsDeps
   readonly #patience: number
   readonly #followed = new Map<string, Followed>()
+  /** The Launcher's ids of the jobs whose long output is stored, until their end is in the database. */
+  readonly #storedTwice = new Map<string, string>()
   readonly #stopping = new AbortController()
   #locking: Promise<HeldLock | undefined> | undefined
 
@@ -94,7 +107,7 @@ export class JobOutputs {
   }
 
   /** Starts to follow a job if the Launcher knows it. Can be called repeatedly. */
-  follow({ id, jobId }: FollowedJob): void {
+  follow({ id, user, jobId }: FollowedJob): void {
     if (jobId === null || this.#stopping.signal.aborted || this.#followed.has(id)) return
     const files = this.#deps.filesOf(id)
     const deps = {
@@ -103,9 +116,19 @@ export class JobOutputs {
       launcher: this.#deps.launcher,
       log: this.#deps.log,
     }
-    const output = new OutputCollector({ ...deps, id, limit: this.#deps.limit })
+    const room = (size: number, needed: number) =>
+      this.#deps.room({ user, size, needed, growing: this.#sizesOf(user) })
+    const output = new OutputCollector({ ...deps, id, room })
     const usage = new UsageCollector({ ...deps, measured: this.#deps.measured })
-    this.#followed.set(id, { output, usage, kept: this.#keep(output, usage) })
+    const kept = this.#keep(output, usage).then(() => {
+      if (output.isComplete && output.size > MIN_ROOM) this.#storedTwice.set(id, jobId)
+    })
+    this.#followed.set(id, { user, output, usage, kept })
+  }
+
+  #sizesOf(user: string): ReadonlyMap<string, number> {
+    const own = [...this.#followed].filter(([, followed]) => followed.user === user)
+    return new Map(own.map(([id, { output }]) => [id, output.size]))
   }
 
   /** Returns the warnings that a followed job has printed so far. */
@@ -148,6 +171,17 @@ export class JobOutputs {
     await followed.kept
     await followed.usage.stop()
     if (this.#followed.get(id) === followed) this.#followed.delete(id)
+  }
+
+  /** Like `ended`, for a job whose end is in the database. The Launcher may then delete its own copy of the output. */
+  async recorded(id: string): Promise<void> {
+    await this.ended(id)
+    const launcherJob = this.#storedTwice.get(id)
+    if (launcherJob === undefined) return
+    this.#storedTwice.delete(id)
+    await this.#deps.launcher.discardOutput(launcherJob).catch((error: unknown) => {
+      this.#deps.log.debug({ err: error, job: id }, 'the copy of an output stays until it expires')
+    })
   }
 
   /** Stops following all jobs. Output written in the meantime is read after the restart. */

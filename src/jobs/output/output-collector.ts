@@ -7,6 +7,8 @@ import { WarningScanner } from './job-warnings.ts'
 import type { OutputFiles } from './output-files.ts'
 import { BufferedLines } from './buffered-lines.ts'
 import { NO_BYTES, type OutputStreamName, type StreamBytes } from './output-streams.ts'
+import { END_BYTES, OutputEnd } from './output-end.ts'
+import type { OutputRoom } from './output-room.ts'
 import { OutputWriter } from './output-writer.ts'
 import { wholeCharacters } from './whole-characters.ts'
 
@@ -59,15 +61,15 @@ interface OutputCollectorDeps {
   readonly launcherJob: string
   readonly files: OutputFiles
   readonly launcher: Pick<LauncherClusters, 'get' | 'output'>
-  /** Returns the maximum number of bytes to store; read each time. */
-  readonly limit: () => number
+  /** Returns how large the output may become, if it has `size` bytes and `needed` with its next piece. */
+  readonly room: (size: number, needed: number) => Promise<OutputRoom>
   readonly log: Log
 }
 
 /**
  * Reads a job's output from the Launcher and stores it. It continues from the end of the files,
  * even after restarts of the Launcher and its plugins or while the disk is not writable. It reads
- * no further than it can store.
+ * no further than it can store. Of an output that finds no more room, it adds the end when the job has ended.
  */
 export class OutputCollector {
   readonly #deps: OutputCollectorDeps
@@ -75,6 +77,7 @@ export class OutputCollector {
   readonly #scanner = new WarningScanner()
   #writer: OutputWriter | undefined
   #keeping: Promise<void> | undefined
+  #room: OutputRoom = { bytes: 0, cause: '' }
   #isComplete = false
   #isTroubled = false
   #taken = 0
@@ -88,7 +91,7 @@ export class OutputCollector {
     return this.#writer?.size ?? 0
   }
 
-  /** True once the complete output is stored, or as much of it as the limit allows. */
+  /** True once the complete output is stored, or its beginning and its end. */
   get isComplete(): boolean {
     return this.#isComplete
   }
@@ -125,7 +128,14 @@ export class OutputCollector {
       const writer = await this.#untilDone(() => OutputWriter.open(this.#deps.files), signal)
       this.#writer = writer
       try {
-        while (!(await this.#storeUntilEnd(writer, signal))) {
+        while (!isCut(writer) && !(await this.#storeBeginning(writer, signal))) {
+          await delay(AGAIN_MS, undefined, { signal })
+        }
+        // A job that prints in a loop would keep this node busy, so the rest is read only once.
+        while (
+          isCut(writer) &&
+          !((await this.#hasEnded()) && (await this.#storeEnd(writer, signal)))
+        ) {
           await delay(AGAIN_MS, undefined, { signal })
         }
         this.#isComplete = true
@@ -139,56 +149,91 @@ export class OutputCollector {
     }
   }
 
-  /**
-   * Stores the output until the stream ends or breaks. Returns true if no more output will follow.
-   */
-  async #storeUntilEnd(writer: OutputWriter, signal: AbortSignal): Promise<boolean> {
+  /** Stores the output until it ends or finds no more room. Returns false if the stream broke. */
+  async #storeBeginning(writer: OutputWriter, signal: AbortSignal): Promise<boolean> {
+    const lines = new BufferedLines(writer.stored)
+    const skip = new SkipStored(writer.stored)
+    const isOver = await this.#read(signal, async (type, bytes) => {
+      await this.#storeWhatFits(writer, type, lines.take(type, skip.take(type, bytes)), signal)
+      return !isCut(writer)
+    })
+    if (!isOver) return false
+    for (const [stream, bytes] of lines.rest()) {
+      if (!isCut(writer)) await this.#storeWhatFits(writer, stream, bytes, signal)
+    }
+    return true
+  }
+
+  /** Adds the end of an output that was cut. Returns false if the stream broke. */
+  async #storeEnd(writer: OutputWriter, signal: AbortSignal): Promise<boolean> {
+    const end = new OutputEnd()
+    const isOver = await this.#read(signal, async (type, bytes) => {
+      end.add(type, bytes)
+      return true
+    })
+    if (!isOver) return false
+    const skip = new SkipStored(writer.stored)
+    for (const { type, bytes } of end.pieces(writer.stored)) {
+      await this.#append(writer, `${type}-end`, skip.take(`${type}-end`, bytes), signal)
+    }
+    return true
+  }
+
+  /** Passes the output from its beginning to `take`, for as long as that returns true. Returns false if the stream broke. */
+  async #read(
+    signal: AbortSignal,
+    take: (type: JobOutput['type'], bytes: Buffer) => Promise<boolean>,
+  ): Promise<boolean> {
     const { launcher, launcherJob } = this.#deps
     // Leaving the loop would otherwise wait for the next piece.
     const left = new AbortController()
-    const lines = new BufferedLines(writer.stored)
     try {
-      const skip = new SkipStored(writer.stored)
       const text = new TextPieces()
       const until = AbortSignal.any([signal, left.signal])
       this.#scanner.rewind()
       for await (const piece of launcher.output(launcherJob, until)) {
         this.#taken++
         this.#scanner.take(piece.type, piece.output)
-        const fresh = lines.take(piece.type, skip.take(piece.type, text.bytes(piece)))
-        if (await this.#isFull(writer, piece.type, fresh, signal)) return true
+        if (!(await take(piece.type, text.bytes(piece)))) return true
       }
       // An aborted signal ends the stream without an error.
       signal.throwIfAborted()
+      return true
     } catch (error) {
       signal.throwIfAborted()
-      if (!(await this.#isGone(error))) return false
+      return await this.#isGone(error)
     } finally {
       left.abort()
     }
-    for (const [stream, bytes] of lines.rest()) await this.#isFull(writer, stream, bytes, signal)
-    return true
   }
 
-  /** Stores new output. Returns true if the limit is reached; a notice at the end says so. */
-  async #isFull(
+  /** Stores new output. If it does not fit, a notice follows the part that does. */
+  async #storeWhatFits(
     writer: OutputWriter,
     stream: OutputStreamName,
     bytes: Buffer,
     signal: AbortSignal,
-  ): Promise<boolean> {
-    const limit = this.#deps.limit()
-    const isOver = writer.stored.notice > 0
-    const kept = isOver ? Buffer.alloc(0) : upTo(bytes, limit - writer.size)
-    if (writer.continuesLine(stream, kept)) {
+  ): Promise<void> {
+    const needed = writer.size + bytes.length
+    if (bytes.length > 0 && needed > this.#room.bytes) {
+      this.#room = await this.#untilDone(() => this.#deps.room(writer.size, needed), signal)
+    }
+    const kept = upTo(bytes, this.#room.bytes - writer.size)
+    await this.#append(writer, stream, kept, signal)
+    if (kept.length === bytes.length) return
+    await this.#untilDone(() => writer.append('notice', gapNotice(this.#room)), signal)
+  }
+
+  async #append(
+    writer: OutputWriter,
+    stream: OutputStreamName,
+    bytes: Buffer,
+    signal: AbortSignal,
+  ): Promise<void> {
+    if (writer.continuesLine(stream, bytes)) {
       await this.#untilDone(() => writer.append('break', LINE_END), signal)
     }
-    await this.#untilDone(() => writer.append(stream, kept), signal)
-    if (kept.length === bytes.length && !isOver) return false
-    // After a crash while writing the notice, write the rest of it.
-    const notice = limitNotice(limit).subarray(writer.stored.notice)
-    await this.#untilDone(() => writer.append('notice', notice), signal)
-    return true
+    await this.#untilDone(() => writer.append(stream, bytes), signal)
   }
 
   /** Retries until the work succeeds. Logs the first failure and the recovery. */
@@ -214,11 +259,13 @@ export class OutputCollector {
 
   /** True if the Launcher has no more output of this job, or the job ended without any. */
   async #isGone(error: unknown): Promise<boolean> {
-    const { launcher, launcherJob, log, id } = this.#deps
-    log.debug({ err: error, job: id }, 'cannot read the output of a job')
-    if (!(error instanceof AtelierError) || error.code !== 'NOT_FOUND') return false
+    this.#deps.log.debug({ err: error, job: this.#deps.id }, 'cannot read the output of a job')
+    return error instanceof AtelierError && error.code === 'NOT_FOUND' && this.#hasEnded()
+  }
+
+  async #hasEnded(): Promise<boolean> {
     try {
-      const job = await launcher.get(launcherJob)
+      const job = await this.#deps.launcher.get(this.#deps.launcherJob)
       return job === undefined || isFinalStatus(job.status)
     } catch {
       return false
@@ -226,11 +273,13 @@ export class OutputCollector {
   }
 }
 
-/** Returns the notice at the end of an output that exceeded `limit` bytes. */
-function limitNotice(limit: number): Buffer {
-  const mib = Math.round((limit / 1_048_576) * 10) / 10
+function isCut(writer: OutputWriter): boolean {
+  return writer.stored.notice > 0
+}
+
+function gapNotice({ cause }: OutputRoom): Buffer {
   return Buffer.from(
-    `\n[… Only the first ${mib} MiB of this output are stored (jobs.output_limit_mib) …]\n`,
+    `\n[… ${cause}. Of the rest, only the last ${END_BYTES / 1024} KiB follow, when the job has ended …]\n`,
   )
 }
 

@@ -165,6 +165,10 @@ export class LauncherClient implements Launcher, LauncherClusters {
     await this.#http.text(jobPath(id, 'stop-task'), ask)
   }
 
+  async discardOutput(id: string): Promise<void> {
+    await this.#http.text(jobPath(id, 'discard-output'), { user: this.#user, method: 'POST' })
+  }
+
   async network(id: string): Promise<JobNetwork> {
     return this.#read(jobPath(id, 'network'), jobNetwork)
   }

@@ -80,6 +80,10 @@ export class ClusterVerbs {
     return this.#output.tail(await this.#jobs.own(user, id), bytes)
   }
 
+  async discardOutput(user: User, id: string): Promise<void> {
+    await this.#output.discard(await this.#jobs.own(user, id))
+  }
+
   /** Streams the job's output from the beginning until the job ends. */
   async output(user: User, id: string, type: OutputType): Promise<LiveStream<JobOutput>> {
     await this.#jobs.get(user, id)

@@ -119,6 +119,11 @@ export function jobRoutes({ router, jobs }: RouteDeps): void {
     const { verbs, id } = jobs.at(ctx.params['id'] ?? '')
     ctx.body = await verbs.ports(userOf(ctx), id)
   })
+  router.post('/jobs/:id/discard-output', async (ctx) => {
+    const { verbs, id } = jobs.at(ctx.params['id'] ?? '')
+    await verbs.discardOutput(userOf(ctx), id)
+    ctx.status = 204
+  })
   router.get('/jobs/:id/tail', async (ctx) => {
     const { verbs, id } = jobs.at(ctx.params['id'] ?? '')
     const { bytes } = parseInput(tailQuery, ctx.query)

@@ -118,6 +118,8 @@ export interface LauncherClusters extends Pick<Launcher, 'get' | 'control' | 'ne
   output(id: string, signal: AbortSignal, type?: OutputType): AsyncIterable<JobOutput>
   /** Streams the resource usage of a running job until it ends. */
   usageOf(id: string, signal: AbortSignal): AsyncIterable<JobUsage>
+  /** Lets the plugin delete its copy of an ended job's output. Plugins may ignore this. */
+  discardOutput(id: string): Promise<void>
   /** Stops one task of a job that has reported `tasks`. */
   stopTask(id: string, task: number): Promise<void>
   /** Informs all plugins about the nodes. Plugins may ignore this. */

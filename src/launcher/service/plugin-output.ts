@@ -46,8 +46,8 @@ export class PluginOutput {
    * Returns the last `bytes` of a job's output so far. Our own plugins support this directly. For others, this reads the
    * whole output until it pauses, for at most five seconds. Throws a PluginError.
    */
-  async tail(job: RequestedJob, bytes: number): Promise<string> {
-    const answers = this.#open(job, { tailBytes: bytes })
+  async tail(job: RequestedJob, bytes: number, discard?: true): Promise<string> {
+    const answers = this.#open(job, { tailBytes: bytes, discard })
     let tail = ''
     let quiet: NodeJS.Timeout | undefined
     const late = setTimeout(() => answers.destroy(), MAX_READ_MS)
@@ -67,7 +67,12 @@ export class PluginOutput {
     return tail
   }
 
-  #open(job: RequestedJob, wanted: { type: OutputType } | { tailBytes: number }) {
+  /** Lets one of our own plugins delete its copy of an ended job's output. Others would send the whole output again. */
+  async discard(job: RequestedJob): Promise<void> {
+    if (!this.#deps.plugin.isForeign) await this.tail(job, 1, true)
+  }
+
+  #open(job: RequestedJob, wanted: Parameters<typeof outputRequest>[1]) {
     const { connection, outputForm: form } = this.#deps.plugin
     if (runningTime() < this.#pausedUntil) {
       throw new PluginError(

@@ -102,12 +102,19 @@ export function controlRequest(
 /** Requests a job's output. With `tailBytes`, plugins that support it send only the end of the output so far. */
 export function outputRequest(
   job: RequestedJob,
-  wanted: { type?: OutputType; tailBytes?: number; form?: OutputForm } = {},
+  wanted: {
+    type?: OutputType
+    tailBytes?: number
+    discard?: true | undefined
+    form?: OutputForm
+  } = {},
 ): PluginRequest {
-  const { type = 'both', tailBytes, form = 'numbers' } = wanted
+  const { type = 'both', tailBytes, discard, form = 'numbers' } = wanted
   const outputType = outputTypeIn(form, type)
   const fields = { messageType: REQUEST.output, ...ofJob(job), cancel: false, outputType }
-  return tailBytes === undefined ? { ...fields, acknowledged: 0 } : { ...fields, tailBytes }
+  return tailBytes === undefined
+    ? { ...fields, acknowledged: 0 }
+    : { ...fields, tailBytes, ...(discard && { discard }) }
 }
 
 /** Requests the resource usage of a running job, every few seconds. */
@@ -204,6 +211,8 @@ export const request = z.discriminatedUnion('messageType', [
       .transform((value) => value ?? OUTPUT_TYPES.indexOf('both')),
     /** Atelier's extension: send only the last bytes of the current output. Other plugins send everything. */
     tailBytes: z.int().positive().optional(),
+    /** Only for our own plugins: a node has stored this output, so the plugin may delete its copy. */
+    discard: z.boolean().optional(),
     /**
      * Atelier's extension: the number of responses read so far. 0 opens the stream. A plugin that responds with
      * `acknowledge` gets further acknowledgements and adapts its speed.

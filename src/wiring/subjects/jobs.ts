@@ -36,6 +36,7 @@ import { JobOutputs } from '../../jobs/output/job-outputs.ts'
 import { OutputDirectories } from '../../jobs/output/output-directories.ts'
 import { outputFiles } from '../../jobs/output/output-files.ts'
 import { ReconcileJobs } from '../../jobs/reconcile/reconcile-jobs.ts'
+import { measureRoom } from '../../jobs/output/room-meter.ts'
 import { RemoveOutputs } from '../../jobs/output/remove-outputs.ts'
 import { RescueJobs } from '../../jobs/reconcile/rescue-jobs.ts'
 import { submitAgainWithin } from '../../jobs/reconcile/submit-again-within.ts'
@@ -112,11 +113,13 @@ function jobServices(opened: OpenedNode, deps: JobsDeps) {
   const commands = () => live.config.jobs.commands
   const texts = new PostgresJobTexts({ database })
   const resolver = new CommandResolver({ homeOf, versions, ides, commands, texts })
+  const retention = new PostgresJobRetention({ database })
   const outputs = new JobOutputs({
     filesOf,
     lockFile: join(directory, `.${node}.lock`),
     launcher,
-    limit: outputLimit,
+    room: (request) =>
+      measureRoom({ directory, limits: () => live.config.jobs, retention }, request),
     // The usage of all jobs in the default cluster is known already.
     measured: (each) => {
       if (externalClusters.has(splitJobId(each.id, '').cluster)) usage.take(each)
@@ -324,7 +327,7 @@ function actOnChanges(
     // Another node has taken the job over and stores its output.
     if (job.node !== node && before?.node === node) void outputs.ended(job.id)
     if (job.node !== node) return
-    if (isFinalJob(job.state)) void outputs.ended(job.id)
+    if (isFinalJob(job.state)) void outputs.recorded(job.id)
     else outputs.follow(job)
   })
 }

@@ -19,6 +19,7 @@ import { strictly } from '../../fixtures/strictly.ts'
 const run = promisify(execFile)
 const out = (output: string): JobOutput => ({ type: 'stdout', output })
 const err = (output: string): JobOutput => ({ type: 'stderr', output })
+const roomOf = (bytes: number) => async () => ({ bytes, cause: 'No room' })
 const GONE = new AtelierError('NOT_FOUND')
 
 /** A fake Launcher that returns one of these streams for each request. An error ends its stream. */
@@ -26,7 +27,9 @@ function launcherOf(
   streams: readonly (readonly (JobOutput | Error | (() => Promise<unknown>))[])[],
 ) {
   let opened = 0
+  const discarded: string[] = []
   const launcher = {
+    discardOutput: async (id: string) => void discarded.push(id),
     get: async (): Promise<Job | undefined> => launcherJob({ status: 'Finished' }),
     async *output(_id: string, signal: AbortSignal): AsyncGenerator<JobOutput> {
       for (const told of streams[opened++] ?? [GONE]) {
@@ -40,12 +43,12 @@ function launcherOf(
       yield { id: 'L1', cpuPercent: 50, cpuSeconds: 3, residentBytes: 7e6, terminalPrograms: null }
     },
   }
-  return { launcher, opened: () => opened }
+  return { launcher, opened: () => opened, discarded }
 }
 
 function keeper(files: OutputFiles, streams: Parameters<typeof launcherOf>[0], limit = 1e9) {
   const { launcher } = launcherOf(streams)
-  const parts = { id: 'job', launcherJob: 'L1', files, launcher, limit: () => limit, log: silent }
+  const parts = { id: 'job', launcherJob: 'L1', files, launcher, room: roomOf(limit), log: silent }
   return new OutputCollector(parts)
 }
 
@@ -75,16 +78,49 @@ t.test('continues after an interruption in the middle of a character', async (t)
   })
 })
 
-t.test('stores output only up to the limit, and adds one notice', async (t) => {
+t.test('an output that finds no room gets one notice, and the rest once', async (t) => {
   await withFiles(async (files) => {
-    const kept = keeper(files, [[out('12345'), err('678€'), out('never')]], 10)
+    const printed = [out('12345'), err('678€'), out('last')]
+    const kept = keeper(files, [printed, printed], 10)
     await kept.start()
     t.ok(kept.isComplete)
-    const again = keeper(files, [[out('12345'), err('678€'), out('never')]], 10)
-    await again.start()
-    const { stdout, stderr, notice } = await storedText(files)
-    t.strictSame([stdout, stderr], ['12345', '678'], 'the output is cut between characters')
-    t.match(notice, /^\n\[… Only the first 0 MiB of this output are stored[^\n]*\]\n$/)
+    await truncate(files.output, kept.size - 2)
+    await keeper(files, [printed], 10).start()
+    const text = await storedText(files)
+    t.strictSame([text.stdout, text.stderr], ['12345', '678'], 'it is cut between characters')
+    t.strictSame([text['stdout-end'], text['stderr-end']], ['last', '€'])
+    t.match(text.notice, /^\n\[… No room\. Of the rest[^\n]*\]\n$/)
+  })
+})
+
+t.test('a long output keeps the last lines of both streams', async (t) => {
+  const lines = Array.from({ length: 2000 }, (_, index) => out(`${index} ${'é'.repeat(500)}\n`))
+  const printed = [...lines.slice(0, 1000), err('KeyError: 7\n'), ...lines.slice(1000)]
+  for (const [what, again] of [
+    ['from the whole output', printed],
+    ['if the cluster has dropped the middle', [err('KeyError: 7\n'), ...lines.slice(-300)]],
+  ] as const) {
+    await withFiles(async (files) => {
+      await keeper(files, [printed, again], 500_000).start()
+      const text = await storedText(files)
+      const last = lines.slice(-260).map(({ output }) => output)
+      t.ok(text['stdout-end'] === last.join(''), what)
+      t.equal(text['stderr-end'], 'KeyError: 7\n')
+    })
+  }
+})
+
+t.test('the Launcher may delete its copy only after the end of the job is recorded', async (t) => {
+  await withFiles(async (files) => {
+    const { launcher, discarded } = launcherOf([[out('x'.repeat(100_000))]])
+    const lockFile = join(files.directory, '../../.lock')
+    const room = roomOf(1e9)
+    const outputs = new JobOutputs({ filesOf: () => files, lockFile, launcher, room, log: silent })
+    await outputs.finish({ id: 'job', user: 'ada', jobId: 'L1' })
+    t.strictSame(discarded, [])
+    await outputs.recorded('job')
+    t.strictSame(discarded, ['L1'])
+    await outputs.stop()
   })
 })
 
@@ -118,7 +154,7 @@ t.test(
       launcherJob: 'L1',
       files,
       launcher,
-      limit: () => 1e9,
+      room: roomOf(1e9),
       log: { ...silent, error: note, info: note } as typeof silent,
     })
     const done = kept.start()
@@ -144,13 +180,13 @@ t.test('reports the result of a job after all output is stored', async (t) => {
     filesOf: (id: string) => outputFiles(root, id),
     lockFile: join(root, '.lock'),
     launcher,
-    limit: () => 1e9,
+    room: roomOf(1e9),
     log: silent,
   }
   const outputs = new JobOutputs(parts)
   t.teardown(() => outputs.stop())
-  const job = { id: 'job', jobId: 'L1' }
-  outputs.follow({ id: 'job', jobId: null })
+  const job = { id: 'job', user: 'ada', jobId: 'L1' }
+  outputs.follow({ id: 'job', user: 'ada', jobId: null })
   t.notOk(outputs.isFollowing('job'), 'a job is not followed before the Launcher has it')
   outputs.follow(job)
   outputs.follow(job)
@@ -182,12 +218,12 @@ t.test('a job ends after a timeout even if its output is incomplete', async (t) 
       ...launcher,
       output: (id, signal) => abortable(launcher.output(id, signal), signal),
     },
-    limit: () => 1e9,
+    room: roomOf(1e9),
     log: silent,
     patience: 50,
   })
   t.teardown(() => outputs.stop())
-  const job = { id: 'job', jobId: 'L1' }
+  const job = { id: 'job', user: 'ada', jobId: 'L1' }
   outputs.follow(job)
   await until(
     async () => (await storedText(outputFiles(root, 'job')).catch(() => undefined))?.stdout,
@@ -211,12 +247,12 @@ t.test('the end of a job waits for its output while the Launcher does not answer
         throw new AtelierError('LAUNCHER_UNAVAILABLE')
       },
     },
-    limit: () => 1e9,
+    room: roomOf(1e9),
     log: silent,
     patience: 10,
   })
   t.teardown(() => outputs.stop())
-  t.match(await outputs.finish({ id: 'job', jobId: 'L1' }), { outputBytes: 8 })
+  t.match(await outputs.finish({ id: 'job', user: 'ada', jobId: 'L1' }), { outputBytes: 8 })
 })
 
 async function* abortable<T>(told: AsyncGenerator<T>, signal: AbortSignal): AsyncGenerator<T> {

@@ -61,9 +61,10 @@ t.test('a node reads job output and usage from the node that stores them', async
   const ended = await untilJob(user, longer.id, { state: 'Finished' })
   const kept = await (await user.fetch(`/api/v1/jobs/${longer.id}/output`)).text()
   t.match(kept, /^1\n2\n3\n/)
-  t.match(kept, /Only the first 1 MiB of this output are stored \(jobs\.output_limit_mib\) …\]\n$/)
+  t.match(kept, /has reached 1 MiB \(jobs\.output_limit_mib\)[^\n]*…\]\n\d+\n/)
+  t.match(kept, /\n299999\n300000\n$/)
   t.equal(ended.outputBytes, Buffer.byteLength(kept))
-  t.ok(kept.length < MIB + 200)
+  t.ok(kept.length < 1.25 * MIB + 300)
 
   await two.die()
   t.teardown(() => two.revive())

@@ -40,6 +40,15 @@ export class PostgresJobRetention extends PostgresStore implements JobRetention 
     )
   }
 
+  async storedBytes(user: string, except: readonly string[]): Promise<number> {
+    const [row] = await this.database.query<{ readonly bytes: number }>(
+      `select coalesce(sum(output_bytes), 0)::float8 as bytes from atelier.jobs
+       where user_name = $1 and output_removed_at is null and id <> all($2)`,
+      [storableText(user), except],
+    )
+    return row?.bytes ?? 0
+  }
+
   /** Uses a single statement. */
   async existingIds(ids: readonly string[]): Promise<ReadonlySet<string>> {
     const rows = await this.database.query<{ readonly id: string }>(

@@ -1,9 +1,10 @@
 import { execFile } from 'node:child_process'
-import { chmodSync, chownSync, mkdirSync, readdirSync } from 'node:fs'
-import { type FileHandle, open, stat, truncate } from 'node:fs/promises'
+import { chmodSync, chownSync, mkdirSync, readdirSync, statSync } from 'node:fs'
+import { type FileHandle, open, stat, statfs, truncate } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Account } from '../../../system/accounts/accounts.ts'
+import { bytesAboveReserve } from '../../../system/files/disk-reserve.ts'
 import { invalidRequest } from '../../service/plugin-error.ts'
 import { MAX_SOCKET_PATH_BYTES } from '../../service/unix-socket.ts'
 import { removeTemporaryFolder } from './temporary-folder.ts'
@@ -24,14 +25,21 @@ const MAX_LINE_BYTES = 65_536
  */
 export class OutputFile {
   readonly path: string
-  readonly head: number
+  readonly #onShorterHead: (() => void) | undefined
+  #head: number
   #start = 0
   #generation = 0
 
-  /** `head` is the number of bytes at the beginning that are never trimmed. */
-  constructor(path: string, { head = 0 }: { head?: number } = {}) {
+  /** `onShorterHead` must save the new `head`, because `recover` needs it. */
+  constructor(path: string, options: { head?: number; onShorterHead?: () => void } = {}) {
     this.path = path
-    this.head = head
+    this.#head = options.head ?? 0
+    this.#onShorterHead = options.onShorterHead
+  }
+
+  /** The number of bytes at the beginning that are never trimmed. It stops at the file's size if the disk runs out of room. */
+  get head(): number {
+    return this.#head
   }
 
   /** The offset at which the kept output after the head begins. Up to the end of the head, there is no gap. */
@@ -68,6 +76,12 @@ export class OutputFile {
   /** Frees the space of old output if the file is too large. */
   async trim(): Promise<void> {
     const { size } = await stat(this.path)
+    const isGrowingHead = size > KEPT_OUTPUT_BYTES && size < this.#head
+    if (isGrowingHead && bytesAboveReserve(await statfs(this.path)) < 0) {
+      // Readers may be beyond the size from before.
+      this.#head = Math.min(this.#head, statSync(this.path).size)
+      this.#onShorterHead?.()
+    }
     if (size - Math.max(this.head, this.#start) <= MAX_OUTPUT_BYTES) return
     const cut = Math.floor((size - KEPT_OUTPUT_BYTES) / BLOCK) * BLOCK
     const from = this.#firstBlock * BLOCK

@@ -23,7 +23,8 @@ export function jobOutput(jobs: LocalJobs): OutputSource {
     async send(request, answer) {
       const job = jobs.find(request)
       try {
-        if (request.tailBytes === undefined) await follow(job, outputTypes(request), answer)
+        if (request.discard) await job.discardOutput()
+        else if (request.tailBytes === undefined) await follow(job, outputTypes(request), answer)
         else await sendTail(job, request.tailBytes, answer)
       } catch (error) {
         if (systemCode(error) !== 'ENOENT') throw error

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import { sendSignal } from '../../../system/send-signal.ts'
 import { keptOutput } from '../../service/plugin-requests.ts'
@@ -74,9 +75,17 @@ export class LocalJob {
   constructor(deps: LocalJobDeps) {
     this.#deps = deps
     this.#record = deps.record
-    const head = keptOutput(this.#record.tags)
-    this.stdout = new OutputFile(this.#deps.directory.stdout, { head })
-    this.stderr = new OutputFile(this.#deps.directory.stderr, { head })
+    const outputFile = (type: 'stdout' | 'stderr') =>
+      new OutputFile(deps.directory[type], {
+        head: deps.record.outputHeads?.[type] ?? keptOutput(deps.record.tags),
+        onShorterHead: () => {
+          const outputHeads = { stdout: this.stdout.head, stderr: this.stderr.head }
+          this.#record = { ...this.#record, outputHeads }
+          this.#save()
+        },
+      })
+    this.stdout = outputFile('stdout')
+    this.stderr = outputFile('stderr')
   }
 
   get record(): JobRecord {
@@ -90,6 +99,13 @@ export class LocalJob {
   /** Returns a new reader of the order in which the job wrote to its two outputs. */
   readOrder(): OrderMarks {
     return new OrderMarks(this.#deps.directory.order)
+  }
+
+  /** Deletes the output if the job has ended. */
+  async discardOutput(): Promise<void> {
+    if (!this.hasEnded) return
+    const { stdout, stderr, order } = this.#deps.directory
+    for (const file of [stdout, stderr, order]) await rm(file, { force: true })
   }
 
   /** Starts the job in its own session, so that it survives the plugin. Throws the errors of spawn. */
