@@ -5,6 +5,7 @@ import { groupsOfRoles } from '../config/tables/roles-table.ts'
 import { AtelierError } from '../errors.ts'
 import type { Log } from '../log.ts'
 import { findAccount, groupsOf } from '../system/accounts/accounts.ts'
+import type { DisabledAccounts } from './disabled-accounts.ts'
 import { LookupOutage } from './lookup-outage.ts'
 
 /** How long a result is used without another lookup. */
@@ -31,6 +32,8 @@ export interface FoundAccount {
   readonly uid: number
   /** The names of the account's groups; empty if no rule needs them. */
   readonly groups: readonly string[]
+  /** True if the account has expired, or its directory refuses it. */
+  readonly isDisabled?: true
 }
 
 /** The rules that decide which users have access, and their roles. */
@@ -58,6 +61,7 @@ export function evaluateAccount(
   if (found.uid < rules.minimumUid) {
     return refused('System accounts may not sign in here.')
   }
+  if (found.isDisabled) return refused('This account is disabled on this system.')
   const { adminGroup } = rules
   const why = groupRefusal(found.groups, rules.requiredGroups)
   if (why !== undefined) return refused(why)
@@ -236,6 +240,7 @@ export function accountCache(
   live: Pick<LiveConfig, 'config' | 'onChange'>,
   log: Log,
   watch?: GroupWatch,
+  disabled?: Pick<DisabledAccounts, 'has'>,
 ): AccountCache {
   const accounts = new AccountCache({
     async lookUp(user) {
@@ -249,7 +254,7 @@ export function accountCache(
         groups: named.length > 0 ? await groupsOf(user, [...named, ...covered]) : [],
       }
       watch?.({ user, ...found }, named)
-      return found
+      return (await disabled?.has(user)) ? { ...found, isDisabled: true } : found
     },
     grace: () => live.config.auth.outage_grace_seconds * 1000,
     log,

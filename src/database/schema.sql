@@ -140,6 +140,8 @@ CREATE TABLE atelier.users (
   disk_read_at timestamptz,
   muted_mail text[] NOT NULL DEFAULT '{}'::text[],
   erasing_until timestamptz,
+  former_used_at timestamptz,
+  confirmation_grace_until timestamptz,
   PRIMARY KEY (user_name)
 );
 CREATE INDEX users_by_subject ON atelier.users USING btree (subject);

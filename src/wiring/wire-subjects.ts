@@ -79,6 +79,7 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
     apiForwarder,
     tickets,
     audit,
+    runInHome: (user, script): Promise<string> => homes.runner({ name: 'home' })(user, script),
     onUnbound: (user): void => void homes.fileServers.leave(user),
   })
   const { accounts, users } = signIn

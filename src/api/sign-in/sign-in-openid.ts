@@ -2,7 +2,7 @@ import type { Context } from 'koa'
 import { z } from 'zod'
 import type { Audit } from '../../audit/audit-event.ts'
 import type { ProviderProof } from '../../auth/arrivals.ts'
-import { describeFailure } from '../../auth/openid/failures.ts'
+import { describeFailure, OfflineRefused } from '../../auth/openid/failures.ts'
 import type { OpenIdSignIn } from '../../auth/openid/openid-sign-in.ts'
 import type { OpenIdSignOut } from '../../auth/openid/openid-sign-out.ts'
 import type { SignIns } from '../../auth/sign-ins.ts'
@@ -115,6 +115,14 @@ export function openIdRoutes(api: Api, deps: OpenIdDeps): void {
       summary: 'Sign in with the answer of the identity provider',
       body: answerBody,
       ...FINISHING,
+      responses: {
+        ...FINISHING.responses,
+        200: {
+          ...BEGINNING.responses[200],
+          description:
+            'The provider has refused offline_access. The sign-in continues on this page.',
+        },
+      },
     },
     async ({ body, ctx }) => {
       const browser = browserOf(ctx)
@@ -127,8 +135,20 @@ export function openIdRoutes(api: Api, deps: OpenIdDeps): void {
         throw new AtelierError('SIGN_IN_FAILED', EXPIRED)
       }
       ctx.append('Set-Cookie', openId.clear(attempt, secure))
-      const prove = () => openId.finish(attempt, query)
+      const prove = () =>
+        openId.finish(attempt, query).catch((error: unknown) => {
+          if (error instanceof OfflineRefused) return error
+          throw error
+        })
       const proof = await countingFailure(ctx, 'openid', deps, prove).catch(logged)
+      if (proof instanceof OfflineRefused) {
+        log.warn('the identity provider refuses offline_access, so a sign-in continues without it')
+        const address = addressOf(ctx, secure)
+        const wanted = { address, next: undefined, mayChange: false, isRetry: true }
+        const { url, cookies } = await openId.begin(browser, wanted).catch(logged)
+        for (const cookie of cookies) ctx.append('Set-Cookie', cookie)
+        return { status: 200, body: { url } }
+      }
       const { signIn: id, identity, sid, idToken } = proof
       const { user } = identity
       // Also for users without access, so that they can sign out there and use another account.

@@ -21,6 +21,8 @@ export interface SignInAttempt {
   readonly verifier: string
   /** The address to which the provider sends the browser back. */
   readonly redirectUri: string
+  /** True if it requests offline_access only because the provider offers that scope. */
+  readonly triesOffline?: true
 }
 
 /**

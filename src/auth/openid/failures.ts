@@ -6,6 +6,18 @@ export class Misconfigured extends Error {
   override readonly name = 'Misconfigured'
 }
 
+/** The provider offers offline_access, but not to this client or this user. */
+export class OfflineRefused extends AtelierError {
+  constructor() {
+    super('SIGN_IN_FAILED')
+  }
+}
+
+/** Returns whether an error of openid-client may be caused by the scope offline_access. The second code is Keycloak's. */
+export function mayRefuseOffline(error: unknown): boolean {
+  return ['invalid_scope', 'not_allowed'].includes(factsOf(error).kind ?? '')
+}
+
 const ADMINISTRATOR = "The server's log says why. Please tell an administrator."
 
 /**

@@ -59,13 +59,15 @@ export class OpenIdSignIn {
       readonly address: string
       readonly next: string | undefined
       readonly mayChange: boolean
+      /** True after OfflineRefused. */
+      readonly isRetry?: boolean
     },
   ): Promise<{ readonly url: string; readonly cookies: readonly string[] }> {
     const { live, provider } = this.#deps
-    const { address, mayChange } = wanted
+    const { address, mayChange, isRetry } = wanted
     const elsewhere = atPublicAddress(live.config.routing, wanted)
     if (elsewhere !== undefined) return { url: elsewhere, cookies: [] }
-    const { url, attempt } = await provider.begin(redirectUri(address), { mayChange })
+    const { url, attempt } = await provider.begin(redirectUri(address), { mayChange, isRetry })
     return { url, cookies: await this.#attempts.store(attempt, browser) }
   }
 
@@ -77,7 +79,7 @@ export class OpenIdSignIn {
     return this.#attempts.find(query.get('state') ?? '', browser)
   }
 
-  /** Finishes an attempt. Throws SIGN_IN_FAILED, SIGN_IN_UNAVAILABLE, ACCOUNT_REFUSED and DATABASE_UNAVAILABLE. */
+  /** Finishes an attempt. Throws OfflineRefused, SIGN_IN_FAILED, SIGN_IN_UNAVAILABLE, ACCOUNT_REFUSED and DATABASE_UNAVAILABLE. */
   async finish(attempt: SignInAttempt, query: URLSearchParams): Promise<OpenIdProof> {
     const { live, provider, log } = this.#deps
     const answer = await provider.finish(attempt, query)
@@ -90,7 +92,7 @@ export class OpenIdSignIn {
       log.warn({ user, reason }, 'the UserInfo endpoint of the identity provider failed')
     }
     const signIn = nanoid()
-    const isOffline = renewsOffline(live.config.auth)
+    const isOffline = answer.isOffline || renewsOffline(live.config.auth)
     return {
       identity,
       claims,

@@ -9,13 +9,14 @@ import type { LiveConfig } from '../../config/live-config.ts'
 import type { ProviderPerson } from '../users/user.ts'
 import type { SignInAttempt } from './attempts.ts'
 import { clientSecret } from './client-secret.ts'
-import { explainFailure, Misconfigured } from './failures.ts'
+import { explainFailure, mayRefuseOffline, Misconfigured, OfflineRefused } from './failures.ts'
 import { claimRules, type Claims, lacksAddress } from './identity.ts'
 import { KnownMetadata } from './known-metadata.ts'
 import { LogoutTokens, type ProviderLogout } from './logout-token.ts'
 import { fetchFromProvider } from './provider-fetch.ts'
 import { mayHaveUsedToken } from './refusals.ts'
 
+const OFFLINE = 'offline_access'
 const TIMEOUT_SECONDS = 10
 /** How long the provider's metadata is used to finish a sign-in. At the beginning, the provider must answer. */
 const FRESH_MS = 60_000
@@ -40,6 +41,8 @@ interface ProvenUser extends ProviderResponse {
   readonly person: ProviderPerson
   /** The signed ID token, which the provider wants back when the user signs out. */
   readonly idToken: string
+  /** True if the provider has granted an offline_access that the configuration does not name. */
+  readonly isOffline?: boolean
 }
 
 /** Returns the address to which the provider sends browsers back. Administrators register it there. */
@@ -65,16 +68,22 @@ export class OpenIdProvider {
 
   /**
    * Begins a sign-in. Returns the page of the provider that the browser must open, and what the browser must keep. With
-   * `mayChange`, the user may want another account than the last one.
+   * `mayChange`, the user may want another account than the last one. With `isRetry`, the provider has refused
+   * offline_access.
    */
   async begin(
     redirectUri: string,
-    { mayChange }: { readonly mayChange: boolean },
+    { mayChange, isRetry }: { readonly mayChange: boolean; readonly isRetry?: boolean | undefined },
   ): Promise<{ url: string; attempt: SignInAttempt }> {
     return this.#explained(async () => {
       const client = await import('openid-client')
       const configuration = await this.#configuration(0)
+      const { config } = this.#live
+      const { openid_scopes: scopes, openid_offline_access: mayAdd } = config.auth
+      const isOffered = configuration.serverMetadata().scopes_supported?.includes(OFFLINE) ?? false
+      const triesOffline = mayAdd && isOffered && !isRetry && !scopes.includes(OFFLINE)
       const attempt = {
+        ...(triesOffline && { triesOffline }),
         state: client.randomState(),
         nonce: client.randomNonce(),
         verifier: client.randomPKCECodeVerifier(),
@@ -82,7 +91,7 @@ export class OpenIdProvider {
       }
       const url = client.buildAuthorizationUrl(configuration, {
         redirect_uri: redirectUri,
-        scope: this.#live.config.auth.openid_scopes.join(' '),
+        scope: [...scopes, ...(triesOffline ? [OFFLINE] : [])].join(' '),
         state: attempt.state,
         nonce: attempt.nonce,
         code_challenge: await client.calculatePKCECodeChallenge(attempt.verifier),
@@ -96,7 +105,7 @@ export class OpenIdProvider {
 
   /**
    * Finishes a sign-in with the query that the browser has brought back. Throws SIGN_IN_FAILED if the provider refuses
-   * the user.
+   * the user, and OfflineRefused.
    */
   async finish(attempt: SignInAttempt, query: URLSearchParams): Promise<ProvenUser> {
     return this.#explained(async () => {
@@ -105,19 +114,26 @@ export class OpenIdProvider {
       // The provider may use another key than a minute ago. A new configuration reads the keys again.
       client.enableNonRepudiationChecks(configuration)
       const answer = new URL(`${attempt.redirectUri}?${query.toString()}`)
-      const tokens = await client.authorizationCodeGrant(configuration, answer, {
-        expectedState: attempt.state,
-        expectedNonce: attempt.nonce,
-        pkceCodeVerifier: attempt.verifier,
-        idTokenExpected: true,
-      })
+      const tokens = await client
+        .authorizationCodeGrant(configuration, answer, {
+          expectedState: attempt.state,
+          expectedNonce: attempt.nonce,
+          pkceCodeVerifier: attempt.verifier,
+          idTokenExpected: true,
+        })
+        .catch((error: unknown) => {
+          throw attempt.triesOffline && mayRefuseOffline(error) ? new OfflineRefused() : error
+        })
       const claims = tokens.claims()
       if (claims === undefined || tokens.id_token === undefined) {
         throw new Misconfigured('The identity provider sent no ID token.')
       }
       const person = { issuer: claims.iss, subject: claims.sub }
       const about = await this.#toResponse(configuration, tokens, claims.sub)
-      return { ...about, person, idToken: tokens.id_token }
+      // A response names the scopes if they differ from the requested ones (RFC 6749, 5.1).
+      const isOffline =
+        !!attempt.triesOffline && (tokens.scope?.split(' ').includes(OFFLINE) ?? true)
+      return { ...about, person, idToken: tokens.id_token, isOffline }
     })
   }
 

@@ -19,6 +19,8 @@ interface FollowMethodDeps {
   readonly hasProvider: boolean
   /** How long a confirmation by an identity provider lasts, in ms. */
   readonly claimsLast: number
+  /** How long it lasts without a lasting refresh token, in ms. */
+  readonly plainClaimsLast: number
   /** How long access lasts in doubt, in ms. */
   readonly doubtLasts: number
   readonly log: Log
@@ -29,7 +31,7 @@ interface FollowMethodDeps {
  * requests. Throws DATABASE_UNAVAILABLE, and can then be repeated.
  */
 export async function followMethod(deps: FollowMethodDeps): Promise<void> {
-  const { store, changes, users, hasProvider, claimsLast, doubtLasts, log } = deps
+  const { store, changes, users, hasProvider, log, ...durations } = deps
   const hadProvider = await store.hadProvider()
   await users.readAll()
   if (hasProvider) {
@@ -41,7 +43,7 @@ export async function followMethod(deps: FollowMethodDeps): Promise<void> {
     }
   } else if (hadProvider === true) {
     // Without a provider, its refusals do not count, so these tokens would work again.
-    const circumstances = { uid: undefined, claimsLast, doubtLasts, now: Date.now() }
+    const circumstances = { ...durations, uid: undefined, now: Date.now() }
     for (const user of users.all()) {
       if (findObstacle(user, circumstances) === undefined) continue
       users.apply([await changes.revoke(user.name)])

@@ -5,6 +5,7 @@ import type { Log } from '../../log.ts'
 import type { Task } from '../../system/task.ts'
 import type { AccountCache, AccountAdmission } from '../account-access.ts'
 import { UNCONFIRMED, whyUnconfirmed } from './confirmations.ts'
+import { isFormerHome } from './former-home.ts'
 import type { KnownUsers } from './known-users.ts'
 import { OPERATOR } from './operator.ts'
 import {
@@ -32,6 +33,10 @@ interface UserAccessDeps {
   /** Returns how long a confirmation by the identity provider lasts, in ms; undefined without a provider. */
   readonly claimsLast: () => number | undefined
   readonly auth: () => Config['auth']
+  /** Returns the output of LIST_CHANGES in the user's home. */
+  readonly listHome: (name: string) => Promise<string>
+  /** Stores that the home of a released name is a new one. */
+  readonly acceptHome: (name: string) => Promise<User>
   readonly log: Log
 }
 
@@ -43,6 +48,7 @@ export class UserAccess implements Task {
   readonly name = 'bind-users'
   readonly period = 10_000
   readonly #deps: UserAccessDeps
+  readonly #homeChecks = new Map<string, Promise<void>>()
 
   constructor(deps: UserAccessDeps) {
     this.#deps = deps
@@ -70,9 +76,12 @@ export class UserAccess implements Task {
     const obstacle =
       (user && findObstacle(user, { uid, ...this.#durations(), now: Date.now() })) ??
       (this.#isOther(name, uid) ? 'other-account' : undefined)
-    return obstacle === undefined
-      ? standing
-      : { admitted: false, why: REFUSALS[obstacle], obstacle }
+    if (obstacle !== undefined) return { admitted: false, why: REFUSALS[obstacle], obstacle }
+    if (!standing.admitted || user?.formerUsedAt === undefined) return standing
+    if (how === 'lookUpNow') await this.#checkHome(name, user.formerUsedAt)
+    return users.get(name)?.formerUsedAt
+      ? { admitted: false, why: REFUSALS['former-home'] }
+      : standing
   }
 
   /** Returns whether the user's account is an administrator's, also while the user is locked. Throws like `judge`. */
@@ -148,16 +157,33 @@ export class UserAccess implements Task {
     const { accounts, users, findAccount } = this.#deps
     const standing = await this.judge(name, how)
     const isOpen = findAccount !== undefined && name !== OPERATOR && users.uidOf(name) === null
-    if (!standing.admitted || !isOpen) return standing
+    const mayBeAdmitted = standing.admitted || standing.why === REFUSALS['former-home']
+    if (!mayBeAdmitted || !isOpen) return standing
     // The cached account may be the one from which an administrator has just released the name.
     const fresh = await this.judge(name, 'lookUpNow')
     if (fresh.admitted) users.noteUse(name, { uid: accounts.cachedAccount(name)?.uid ?? null })
     return fresh
   }
 
+  /** Accepts the home of a released name if it is a new one. */
+  #checkHome(name: string, usedAt: Date): Promise<void> {
+    const { listHome, acceptHome, users, log } = this.#deps
+    const check = async () => {
+      if (!isFormerHome(await listHome(name), usedAt)) users.apply([await acceptHome(name)])
+    }
+    const running =
+      this.#homeChecks.get(name) ??
+      check()
+        .catch((err: unknown) => log.warn({ err, user: name }, 'cannot check a released home'))
+        .finally(() => this.#homeChecks.delete(name))
+    this.#homeChecks.set(name, running)
+    return running
+  }
+
   #durations() {
     const { claimsLast, auth } = this.#deps
-    return { claimsLast: claimsLast(), doubtLasts: auth().openid_doubt_seconds * 1000 }
+    const { confirmation_seconds: plain, openid_doubt_seconds: doubt } = auth()
+    return { claimsLast: claimsLast(), plainClaimsLast: plain * 1000, doubtLasts: doubt * 1000 }
   }
 
   #isOther(name: string, uid: number | undefined): boolean {

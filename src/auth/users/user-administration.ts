@@ -18,6 +18,8 @@ export interface UserChanges {
   unbind(name: string): Promise<User>
   /** Lets the next sign-in at the provider have another identity, which then causes a `revoke`. */
   allowNewPerson(name: string): Promise<User>
+  /** Lets the owner of a released name use its home. */
+  acceptHome(name: string): Promise<User>
   setAlias(name: string, alias: string | null): Promise<User>
   /**
    * Moves a user with tokens and data to the name `to`, and returns the freed name. Changes nothing and returns undefined if
@@ -101,6 +103,7 @@ export class UserAdministration {
     const hasSameAccount = (await findAccount(name))?.uid === uid
     // First, because an old cookie would otherwise bind the name to the new account.
     await signIns.signOutEverywhere(name)
+    await store.acceptHome(name)
     const user = await (hasSameAccount ? store.allowNewPerson(name) : store.unbind(name))
     audit.record({ action: 'user.rebound', user: name, ...by, details: { uid, ...person } })
     users.apply([user])

@@ -50,6 +50,10 @@ export interface User {
   readonly doubtedAt?: Date
   /** Whether Atelier has a refresh token that outlives the user's session at the provider, or one that does not. */
   readonly renewal: 'offline' | 'session' | null
+  /** Until when a confirmation from before an upgrade lasts at least. */
+  readonly confirmationGraceUntil?: Date
+  /** When the earlier owner of this name last used it; missing unless the home may still be that person's. */
+  readonly formerUsedAt?: Date
   /** The subject of the tokens that Atelier signs for this person. */
   readonly publicId?: string
   /** True for the empty row that an erased user leaves for a while. */
@@ -68,6 +72,8 @@ export interface Circumstances {
   readonly uid: number | undefined
   /** How long a confirmation by the identity provider lasts, in ms; undefined if users do not sign in at one. */
   readonly claimsLast: number | undefined
+  /** How long a confirmation lasts if Atelier has no lasting refresh token, in ms. */
+  readonly plainClaimsLast: number
   /** How long access lasts in doubt, in ms. */
   readonly doubtLasts: number
   readonly now: number
@@ -86,12 +92,17 @@ export function findObstacle(user: User, circumstances: Circumstances): Obstacle
 /** Returns when the user's access ends unless the identity provider confirms the user again; null if it does not end. */
 export function claimsEnd(
   user: User,
-  { claimsLast, doubtLasts }: Pick<Circumstances, 'claimsLast' | 'doubtLasts'>,
+  { claimsLast, plainClaimsLast, doubtLasts }: Omit<Circumstances, 'uid' | 'now'>,
 ): Date | null {
   const since = user.confirmedAt ?? user.uncheckedSince
   if (since === null || claimsLast === undefined) return null
   const doubtEnd = (user.doubtedAt?.getTime() ?? Infinity) + doubtLasts
-  return new Date(Math.min(since.getTime() + claimsLast, doubtEnd))
+  // Without such a token, Atelier would not notice that the provider has disabled the user.
+  const plainEnd =
+    user.confirmedAt === null || user.renewal === 'offline'
+      ? Infinity
+      : Math.max(since.getTime() + plainClaimsLast, user.confirmationGraceUntil?.getTime() ?? 0)
+  return new Date(Math.min(since.getTime() + claimsLast, plainEnd, doubtEnd))
 }
 
 /** Returns whether a token of this user that was issued at this time is revoked. */
@@ -110,10 +121,12 @@ export function isRenewed({ renewal, confirmedAt }: User, now: number): boolean 
 const ASK = 'Ask your administrator to decide on the page Users whether you are the same person.'
 
 /** The sentences that refused users read. */
-export const REFUSALS: Readonly<Record<Obstacle | 'other-person', string>> = {
+export const REFUSALS: Readonly<Record<Obstacle | 'other-person' | 'former-home', string>> = {
   locked: 'An administrator has locked this user.',
   'other-account': `This user name belongs to an earlier account with another uid. ${ASK}`,
   'other-person': `This user name belongs to another identity at the identity provider. ${ASK}`,
+  'former-home':
+    'The home directory of this user name still has the files of an earlier user. Ask your administrator to move it away, and to create a new one.',
   denied: 'The identity provider has ended the access of this user. Sign in again.',
   expired: 'The identity provider has not confirmed this user for too long. Sign in again.',
 }

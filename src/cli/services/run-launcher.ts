@@ -37,6 +37,7 @@ import { jobUser } from '../../config/session-users.ts'
 import { systemdLink } from '../../system/systemd-link.ts'
 import type { CliContext } from '../context.ts'
 import { ended } from '../ended.ts'
+import { findDisabled } from '../../launcher/service/accounts/disabled-accounts.ts'
 import { loginFlags, pamProgram } from '../plugins/login-flags.ts'
 
 export interface LauncherRun {
@@ -66,6 +67,9 @@ export async function runLauncher(context: CliContext, run: LauncherRun): Promis
     throttle: new SignInThrottle({ now: () => performance.now() }),
     log,
   })
+  const pamAccount = config.launcher.pam_sessions
+    ? [context.execPath, pamProgram('account'), config.launcher.pam_service]
+    : undefined
   const images = imageCache(context, run)
   const launcher = new LauncherService({
     socket: launcherSocket,
@@ -85,6 +89,7 @@ export async function runLauncher(context: CliContext, run: LauncherRun): Promis
     signIn,
     accountProgram: new AccountProgram({ path: () => live.config.launcher.account_program, log }),
     accounts: context.account.root ? localAccounts(config) : undefined,
+    findDisabled: context.account.root ? (users) => findDisabled(users, pamAccount) : undefined,
     images,
     setQuotas: (order) => setUserQuotas(order, config.launcher.minimum_uid),
     teams: {

@@ -11,7 +11,7 @@ export function usesProvider(method: SignInMethod): boolean {
   return !['link', 'pam', 'proxied'].includes(method)
 }
 
-/** Returns whether the provider's tokens outlast the user's session there. */
+/** Returns whether the configuration promises that the provider's tokens outlast the user's session there. */
 export function renewsOffline(auth: {
   readonly openid_scopes: readonly string[]
   readonly oauth_service?: string | undefined
@@ -115,6 +115,11 @@ export const authTable = z
       3600,
       'Users must sign in again this long after they signed in, even if they are active.',
     ),
+    confirmation_seconds: lasting(
+      7 * 86_400,
+      3600,
+      'How long access and schedules last after a sign-in at the identity provider, if Atelier cannot ask the provider again, as with SAML. A user whom the provider disables may keep access for this long.',
+    ),
     outage_grace_seconds: lasting(
       86_400,
       300,
@@ -174,8 +179,13 @@ export const authTable = z
     }),
     openid_scopes: scopeList.default(['openid', 'profile', 'email']).register(KEY_FACTS, {
       description:
-        'The scopes that Atelier requests. With offline_access, Atelier can ask the provider about users who are away. Some providers send groups only with a scope of their own.',
+        'The scopes that Atelier requests. Some providers send groups only with a scope of their own.',
       right: 'a list of scopes, such as ["openid", "profile", "groups"]',
+      reloadable: true,
+    }),
+    openid_offline_access: z.boolean().default(true).register(KEY_FACTS, {
+      description:
+        'Whether Atelier also requests the scope offline_access if the provider offers it. With that scope, Atelier can ask the provider about users who are away.',
       reloadable: true,
     }),
     openid_renew_seconds: lasting(

@@ -11,18 +11,18 @@ const OUTPUTS_OF_A_USER = 4
 
 interface RoomMeterDeps {
   readonly directory: string
-  readonly limits: () => Pick<Config['jobs'], 'output_limit_mib' | 'user_output_limit_mib'>
+  readonly config: Pick<Config, 'jobs'>
   readonly retention: Pick<JobRetention, 'storedBytes'>
 }
 
 /** Measures the disk and the user's stored outputs, and returns the room of an output. Throws the errors of node:fs. */
 export async function measureRoom(
-  { directory, limits, retention }: RoomMeterDeps,
+  { directory, config, retention }: RoomMeterDeps,
   { user, size, needed, growing }: RoomRequest,
 ): Promise<OutputRoom> {
   // Most outputs are short, and need no measurement.
   if (needed <= MIN_ROOM) return { bytes: MIN_ROOM, cause: '' }
-  const { output_limit_mib: ofJob, user_output_limit_mib: ofUser } = limits()
+  const { output_limit_mib: ofJob, user_output_limit_mib: ofUser } = config.jobs
   // Output is stored during an outage of the database too.
   const ended = await retention.storedBytes(user, [...growing.keys()]).catch(() => 0)
   return outputRoom({

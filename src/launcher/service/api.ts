@@ -53,6 +53,8 @@ const newUser = z.object({
   claims: z.record(z.string(), z.unknown()),
 }) satisfies z.ZodType<NewUser>
 
+const accountNames = z.object({ users: z.array(z.string().max(256)).min(1).max(10_000) })
+
 interface LauncherApiDeps extends Omit<RouteDeps, 'router'>, SignInRouteDeps {
   readonly accounts?: ServerAccounts | undefined
   readonly images?: ServerImages | undefined
@@ -64,6 +66,7 @@ interface LauncherApiDeps extends Omit<RouteDeps, 'router'>, SignInRouteDeps {
 export function launcherApi({
   signIn,
   accountProgram,
+  findDisabled,
   accounts,
   images,
   teams,
@@ -72,7 +75,7 @@ export function launcherApi({
 }: LauncherApiDeps): Koa {
   const router = new Router()
   const parts = { router, ...more }
-  signInRoutes(router, { signIn, accountProgram })
+  signInRoutes(router, { signIn, accountProgram, findDisabled })
   accountRoutes(router, accounts)
   imageRoutes(router, images, more.log)
   clusterRoutes(parts)
@@ -176,10 +179,18 @@ interface SignInRouteDeps {
   /** Undefined if users do not sign in with a password. */
   readonly signIn: Pick<SignIn, 'authenticate' | 'answerPrompt'> | undefined
   readonly accountProgram?: Pick<AccountProgram, 'create'> | undefined
+  readonly findDisabled?: ((users: readonly string[]) => Promise<string[]>) | undefined
 }
 
-/** Signs an account in with its password, and creates the accounts of new users. */
-function signInRoutes(router: Router, { signIn, accountProgram }: SignInRouteDeps): void {
+/** Signs an account in with its password, creates the accounts of new users, and finds disabled ones. */
+function signInRoutes(
+  router: Router,
+  { signIn, accountProgram, findDisabled }: SignInRouteDeps,
+): void {
+  router.post('/accounts/disabled', async (ctx) => {
+    const { users } = parseInput(accountNames, ctx.request.body)
+    ctx.body = (await findDisabled?.(users)) ?? []
+  })
   router.post('/accounts', async (ctx) => {
     if (accountProgram === undefined) throw new AtelierError('NOT_FOUND')
     await accountProgram.create(parseInput(newUser, ctx.request.body))

@@ -113,6 +113,14 @@ export class LauncherClient implements Launcher, LauncherClusters {
     }
   }
 
+  /** Returns those of these accounts that have expired, or that their directory refuses. */
+  async findDisabled(users: readonly string[]): Promise<readonly string[]> {
+    return this.#json('/accounts/disabled', z.array(z.string()), {
+      method: 'POST',
+      body: { users },
+    })
+  }
+
   async setQuotas(body: QuotaOrder): Promise<QuotaProblems> {
     return this.#json('/quotas', quotaProblems, { method: 'PUT', body })
   }

@@ -41,6 +41,8 @@ type LauncherServiceOptions = {
   /** Handles sign-ins with a password. Without it, users cannot sign in with one. */
   readonly signIn?: Pick<SignIn, 'authenticate' | 'answerPrompt'> | undefined
   readonly accountProgram?: Pick<AccountProgram, 'create'> | undefined
+  /** Returns those of these accounts that are disabled. */
+  readonly findDisabled?: ((users: readonly string[]) => Promise<string[]>) | undefined
   readonly accounts?: ServerAccounts | undefined
   readonly images?: ServerImages | undefined
   readonly teams?: TeamFolderDeps | undefined
@@ -89,6 +91,7 @@ export class LauncherService {
       accounts,
       images,
       teams,
+      findDisabled: this.#options.findDisabled,
       setQuotas: this.#options.setQuotas,
       log,
     }).callback()

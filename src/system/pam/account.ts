@@ -1,4 +1,4 @@
-// Asks PAM whether an account is usable now, without a password. Arguments: `SERVICE ACCOUNT`. Prints JSON.
+// Asks PAM whether accounts are usable now, without a password. Arguments: `SERVICE ACCOUNT…`. Prints a line of JSON for each.
 import { writeSync } from 'node:fs'
 import { argv, exit } from 'node:process'
 import { makeRoom } from '../linux/libc.ts'
@@ -13,7 +13,7 @@ function stateOf(service: string, user: string): AccountState {
   return { code, words, told: pam.told }
 }
 
-const [, , service = '', user = ''] = argv
+const [, , service = '', ...users] = argv
 makeRoom()
-writeSync(1, JSON.stringify(stateOf(service, user)))
+for (const user of users) writeSync(1, `${JSON.stringify(stateOf(service, user))}\n`)
 exit(0)

@@ -7,11 +7,11 @@ import { useNow } from '../live/use-now.ts'
 import styles from '../notices/notices.module.css'
 import { useSchedules } from './use-schedules.ts'
 
-const SOON_MS = 7 * 86_400_000
+const SOON_MS = 3 * 86_400_000
 
 /**
  * Says when the user's schedules stop without a new sign-in: always beside the schedules, so that users can plan an
- * absence, and on all pages in the last week. A user in doubt always sees it, also without schedules.
+ * absence, and on all pages in the last three days. A user in doubt always sees it, also without schedules.
  */
 export function AccessEndWarning({
   endsAt,

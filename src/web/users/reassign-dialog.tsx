@@ -69,8 +69,8 @@ export function ReassignDialog({
       )}
       {!isFormer && (
         <Text>
-          The next person who signs in as {name} gets the home directory of that account. Atelier
-          does not change the files in it.
+          The next person with the name {name} can sign in after you have moved the earlier home
+          directory away. Atelier does not change the files in it.
         </Text>
       )}
     </QuestionDialog>

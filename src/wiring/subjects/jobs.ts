@@ -118,8 +118,7 @@ function jobServices(opened: OpenedNode, deps: JobsDeps) {
     filesOf,
     lockFile: join(directory, `.${node}.lock`),
     launcher,
-    room: (request) =>
-      measureRoom({ directory, limits: () => live.config.jobs, retention }, request),
+    room: (request) => measureRoom({ directory, config: live.config, retention }, request),
     // The usage of all jobs in the default cluster is known already.
     measured: (each) => {
       if (externalClusters.has(splitJobId(each.id, '').cluster)) usage.take(each)

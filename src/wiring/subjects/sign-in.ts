@@ -32,10 +32,12 @@ import { Roles } from '../../auth/roles/roles.ts'
 import { SamlSignIn } from '../../auth/saml/saml-sign-in.ts'
 import { verifyInThread } from '../../auth/saml/verify-in-thread.ts'
 import { SealedText } from '../../auth/sealed-text.ts'
+import { DisabledAccounts } from '../../auth/disabled-accounts.ts'
 import { EndSignIns, SignIns } from '../../auth/sign-ins.ts'
 import { SignOuts } from '../../auth/sign-outs.ts'
 import { Terms } from '../../auth/terms.ts'
 import { followMethod } from '../../auth/users/follow-method.ts'
+import { LIST_CHANGES } from '../../auth/users/former-home.ts'
 import { KnownUsers } from '../../auth/users/known-users.ts'
 import { UserAccess } from '../../auth/users/user-access.ts'
 import type { User } from '../../auth/users/user.ts'
@@ -71,6 +73,8 @@ import { homeOf } from './homes.ts'
 interface SignInDeps {
   readonly clients: Clients
   readonly launcher: LauncherClient
+  /** Runs a script in the home of a user, and returns its output. */
+  readonly runInHome: (user: string, script: string) => Promise<string>
   readonly apiForwarder: ApiForwarder
   readonly tickets: Tickets
   readonly audit: Audit
@@ -179,7 +183,8 @@ function identifyUsers(opened: OpenedNode, deps: SignInDeps) {
     await users.readSome([name])
     return users.get(name)?.uid == null
   }
-  const cache = accountCache(live, log, recordLostGroups(audit, isFree))
+  const disabled = new DisabledAccounts((names) => deps.launcher.findDisabled(names))
+  const cache = accountCache(live, log, recordLostGroups(audit, isFree), disabled)
   const lookUpAgain = async (name: string): Promise<void> => {
     await refreshAccounts()
     // Twice, because the first call may join a lookup that has read the earlier claims.
@@ -219,6 +224,8 @@ function identifyUsers(opened: OpenedNode, deps: SignInDeps) {
     findAccount: config.auth.method === 'link' ? undefined : findAccount,
     claimsLast: () => (hasProvider ? lifetimes().absolute : undefined),
     auth: () => live.config.auth,
+    listHome: (name) => deps.runInHome(name, LIST_CHANGES),
+    acceptHome: (name) => changes.acceptHome(name),
     log,
   })
   const signOuts = new SignOuts({
@@ -259,6 +266,7 @@ function identifyUsers(opened: OpenedNode, deps: SignInDeps) {
         users,
         hasProvider,
         claimsLast: lifetimes().absolute,
+        plainClaimsLast: live.config.auth.confirmation_seconds * 1000,
         doubtLasts: live.config.auth.openid_doubt_seconds * 1000,
         log,
       }),

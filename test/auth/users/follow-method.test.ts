@@ -37,6 +37,7 @@ async function start(hadProvider: boolean | undefined, hasProvider: boolean, sto
     users: new KnownUsers({ store: rows, onChange, lockAgain: NO_LOST_LOCK, log: silent }),
     hasProvider,
     claimsLast: 86_400_000,
+    plainClaimsLast: 86_400_000,
     doubtLasts: 3_600_000,
     log: Object.assign(Object.create(silent), {
       warn: ({ users }: { users: number }) => steps.push(`warn of ${users}`),

@@ -15,7 +15,7 @@ const ago = (ms: number) => new Date(Date.now() - ms)
 
 /** Returns a node that knows these users. Only ann has an account, and claims last 8 hours. */
 async function stage(rows: readonly User[] = [], onlyUser?: string) {
-  const world = { now: 0, lookUps: 0, isSilent: false, uids: new Map([['ann', 1000]]) }
+  const world = { now: 0, lookUps: 0, isSilent: false, home: '', uids: new Map([['ann', 1000]]) }
   const lookUp = async (name: string) => {
     world.lookUps += 1
     if (world.isSilent) throw new Error('no response')
@@ -36,7 +36,14 @@ async function stage(rows: readonly User[] = [], onlyUser?: string) {
     users,
     findAccount: onlyUser === undefined ? lookUp : undefined,
     claimsLast: () => 8 * HOUR,
-    auth: () => ({ method: 'saml', openid_doubt_seconds: 3600 }) as Config['auth'],
+    auth: () =>
+      ({
+        method: 'saml',
+        openid_doubt_seconds: 3600,
+        confirmation_seconds: 86_400,
+      }) as Config['auth'],
+    listHome: async () => world.home,
+    acceptHome: async (name) => store.change(name, { formerUsedAt: undefined as never }),
     log: silent,
   })
   return { world, store, users, access }
@@ -56,6 +63,19 @@ t.test('a user with an obstacle has no access, and reads why', async (t) => {
     }
   }
   const { access } = await stage([user({ confirmedAt: ago(7 * HOUR) })])
+  t.strictSame(await access.of('ann'), USER)
+})
+
+t.test('a released name is refused until its home is a new one', async (t) => {
+  const { access, world } = await stage([user({ uid: null, formerUsedAt: new Date(5000) })])
+  for (const [home, what] of [
+    ['9\n5\nlisted\n', 'one entry is old'],
+    ['', 'the home cannot be read'],
+  ] as const) {
+    world.home = home
+    t.match(await access.of('ann'), { admitted: false, why: /files of an earlier user/ }, what)
+  }
+  world.home = '9\n6\nlisted\n'
   t.strictSame(await access.of('ann'), USER)
 })
 

@@ -28,6 +28,7 @@ function stage(...stored: User[]) {
         rows.change(to, { uid: 1000, publicId: 'a' })
         return rows.change(name, UNBOUND)
       },
+      acceptHome: async (name) => rows.change(name, {}),
       allowNewPerson: async (name) => rows.change(name, {}),
       unbind: async (name) => rows.change(name, UNBOUND),
       release: async (name, dataTo) => {

@@ -20,6 +20,8 @@ const ago = (ms: number) => new Date(now - ms)
 
 t.test('a lock, another uid or the identity provider ends the access of a user', async (t) => {
   const noProvider = { claimsLast: undefined }
+  const sooner = { plainClaimsLast: HOUR }
+  const old = { confirmedAt: ago(2 * HOUR) }
   const cases: [what: string, Partial<User>, Partial<Circumstances>, Obstacle | undefined][] = [
     ['an ordinary user', {}, {}, undefined],
     ['a locked user', { lock: LOCK }, {}, 'locked'],
@@ -31,6 +33,10 @@ t.test('a lock, another uid or the identity provider ends the access of a user',
     ['denied by the provider', { deniedAt: ago(0), confirmedAt: ago(0) }, {}, 'denied'],
     ['the claims are about to expire', { confirmedAt: ago(8 * HOUR - 1) }, {}, undefined],
     ['the claims have expired', { confirmedAt: ago(8 * HOUR) }, {}, 'expired'],
+    ['no refresh token', { ...old, renewal: null }, sooner, 'expired'],
+    ['a token of one session', { ...old, renewal: 'session' }, sooner, 'expired'],
+    ['an outage, with a lasting token', { ...old, renewal: 'offline' }, sooner, undefined],
+    ['just after an upgrade', { ...old, confirmationGraceUntil: ago(-1) }, sooner, undefined],
     ['a new doubt', { confirmedAt: ago(2 * HOUR), doubtedAt: ago(HOUR - 1) }, {}, undefined],
     ['an old doubt', { confirmedAt: ago(2 * HOUR), doubtedAt: ago(HOUR) }, {}, 'expired'],
     ['a doubt extends nothing', { confirmedAt: ago(8 * HOUR), doubtedAt: ago(0) }, {}, 'expired'],
@@ -38,7 +44,14 @@ t.test('a lock, another uid or the identity provider ends the access of a user',
     ['claims of a provider that is not in use', { confirmedAt: ago(now) }, noProvider, undefined],
   ]
   for (const [what, changes, more, obstacle] of cases) {
-    const circumstances = { uid: 1000, claimsLast: 8 * HOUR, doubtLasts: HOUR, now, ...more }
+    const circumstances = {
+      uid: 1000,
+      claimsLast: 8 * HOUR,
+      plainClaimsLast: 8 * HOUR,
+      doubtLasts: HOUR,
+      now,
+      ...more,
+    }
     t.equal(findObstacle(user(changes), circumstances), obstacle, what)
   }
 })

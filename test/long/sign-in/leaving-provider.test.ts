@@ -107,7 +107,7 @@ t.test('access ends when the identity provider ends it', async (t) => {
       await arrive('leaves'),
       await arrive('moves'),
     ]
-    await age('stays', 29)
+    await age('stays', 6)
     provider.users.delete('leaves')
     declare('moves', { groups: [] })
 
@@ -183,11 +183,11 @@ t.test('access ends when the identity provider ends it', async (t) => {
     }
   })
 
-  await t.test('without a refresh token, claims last auth.lifetime_seconds', async (t) => {
+  await t.test('without a refresh token, claims last a week', async (t) => {
     provider.issuesRefreshTokens = false
     t.teardown(() => (provider.issuesRefreshTokens = true))
     const { token } = await arrive('plain')
-    await age('plain', 31)
+    await age('plain', 8)
     await untilStatus(addresses, token, 403)
     const refusal = await fetch(`${two}/api/v1/tokens`, { headers: token })
     t.match(await refusal.json(), { error: { message: /has not confirmed this user/ } })

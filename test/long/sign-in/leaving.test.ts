@@ -1,4 +1,4 @@
-import { readFile, writeFile } from 'node:fs/promises'
+import { readFile, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import t from 'tap'
@@ -180,6 +180,26 @@ t.test('administrators end access, and a name stays with its account', async (t)
     })
   })
 
+  await t.test(
+    'an expired account loses access, and one with an old password keeps it',
+    async (t) => {
+      const [gone, stays] = [await makeAccount(t), await makeAccount(t)]
+      const leaver = await signIn(gone)
+      const open = await openAt(t, leaver.at(two.address), (await leaver.start('jupyterlab')).url)
+      const [token, other] = [await newToken(leaver), await newToken(await signIn(stays))]
+      await execa('chage', ['--lastday', '0', stays.name])
+      await execa('usermod', ['--lock', '--expiredate', '1', gone.name])
+      await untilStatus(addresses, token, 403)
+      await Promise.all(open.ended)
+      t.match(await attempt(gone.name), { status: 403, message: /account is disabled/ })
+      t.strictSame(await statusEverywhere(addresses, other), [200, 200])
+      await execa('usermod', ['--expiredate', '', gone.name])
+      await untilStatus(addresses, token, 200)
+      await admin.request('PUT', `/api/v1/users/${gone.name}/lock`, { stopWork: true })
+      await until(async () => (await details(gone.name)).counts.sessions === 0)
+    },
+  )
+
   await t.test('a lock refuses mistakes, and can come before the first sign-in', async (t) => {
     t.equal((await admin.request('PUT', `/api/v1/users/${boss.name}/lock`)).status, 400)
     t.equal((await admin.request('PUT', '/api/v1/users/no-such-user/lock')).status, 404)
@@ -237,6 +257,11 @@ t.test('administrators end access, and a name stays with its account', async (t)
     t.match(released.stderr, `Warning: The home directory ${ada.home} stays.`)
     await untilStatus(addresses, token, 401)
     await untilStatus(addresses, { cookie: user.cookie }, 401)
+    await until(async () =>
+      /files of an earlier user/.test((await attempt(ada.name)).message ?? ''),
+    )
+    await rename(ada.home, join(place, 'earlier-home'))
+    await execa('install', ['-d', '-m', '700', '-o', ada.name, ada.home])
     const newcomer = await signIn(ada)
     await until(async () => (await counts(newcomer)) === '0,0,0,0,0')
     t.strictSame(await sharedOf(others.id), [{ port: 8050, epoch: 1, users: [boss.name] }])

@@ -30,7 +30,7 @@ t.test('the doctor checks the identity provider', async (t) => {
 
   t.equal(
     await look(publicUrl),
-    `ok: ${provider.issuer} responds. Without offline_access in auth.openid_scopes, users whom it disables may keep access for auth.lifetime_seconds. Its redirect URI for Atelier must be https://workbench.example.com/sign-in`,
+    `ok: ${provider.issuer} responds. Its redirect URI for Atelier must be https://workbench.example.com/sign-in`,
   )
   t.match(await look(), /^warning: .* Set routing\.public_url/)
   t.match(await look({ 'auth.method': 'pam' }), /^skipped/)

@@ -43,6 +43,7 @@ export async function releaseUser(
   names: Release,
 ): Promise<FreedName | undefined> {
   if (!(await lockUserWithoutWork(transaction, names.name))) return undefined
+  if (names.dataTo !== names.name) await markHome(transaction, names.name)
   const hints = await changeTables(
     transaction,
     names,
@@ -116,6 +117,17 @@ async function lockFreeName(transaction: Transaction, name: string): Promise<boo
     [name],
   )
   return rows.length > 0
+}
+
+/** Notes when the owner of a name last used it, so that the next owner does not get a home from before that time. */
+async function markHome(transaction: Transaction, name: string): Promise<void> {
+  await transaction.query(
+    `update atelier.users set former_used_at = greatest(former_used_at, signed_in_at,
+       (select max(last_used_at) from atelier.sessions where user_name = $1),
+       (select max(created_at) from atelier.jobs where user_name = $1))
+     where user_name = $1`,
+    [name],
+  )
 }
 
 async function changeTables<Names>(

@@ -65,6 +65,10 @@ export class PostgresUserChanges implements UserChanges {
     return this.#update(name, 'is_rebound = subject is not null and locked_at is null')
   }
 
+  async acceptHome(name: string): Promise<User> {
+    return this.#update(name, 'former_used_at = null')
+  }
+
   async setAlias(name: string, alias: string | null): Promise<User> {
     return this.#update(name, 'alias = $2', alias)
   }

@@ -10,7 +10,8 @@ export const IS_ERASED = `(users.erased_at is not null and users.uid is null and
 /** The columns of `UserRow`. They leave out the refresh token. Numbers of the type bigint would arrive as text. */
 export const USER_COLUMNS = `users.user_name, users.uid::float8, users.is_inherited, users.signed_in_at, users.signed_in_by,
   users.locked_at, users.locked_by, users.lock_reason, users.issuer, users.subject, users.confirmed_at, users.denied_at,
-  users.public_id, users.ended_lock, users.revoked_at, users.alias, users.unchecked_since, ${IS_ERASED} as is_erased,
+  users.public_id, users.ended_lock, users.revoked_at, users.alias, users.unchecked_since,
+  users.former_used_at, users.confirmation_grace_until, ${IS_ERASED} as is_erased,
   case when users.doubted_at >= users.confirmed_at then users.doubted_at end as doubted_at,
   case when users.refresh_token is null then null when users.refresh_sign_in is null then 'offline' else 'session' end
     as renewal, users.version`
@@ -50,6 +51,10 @@ export function toUser(row: UserRow): User {
     deniedAt: row.denied_at,
     ...(row.doubted_at !== null && { doubtedAt: row.doubted_at }),
     renewal: row.renewal,
+    ...(row.confirmation_grace_until !== null && {
+      confirmationGraceUntil: row.confirmation_grace_until,
+    }),
+    ...(row.former_used_at !== null && { formerUsedAt: row.former_used_at }),
     ...(row.is_erased && { isErased: true }),
     publicId: row.public_id,
     version: row.version,

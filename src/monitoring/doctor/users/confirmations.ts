@@ -24,6 +24,7 @@ export const confirmations: Check = {
     const circumstances = {
       uid: undefined,
       claimsLast: auth.lifetime_seconds * 1000,
+      plainClaimsLast: auth.confirmation_seconds * 1000,
       doubtLasts: auth.openid_doubt_seconds * 1000,
       now,
     }

@@ -1,7 +1,6 @@
 import { describeFailure } from '../../../auth/openid/failures.ts'
 import { configuredProvider } from '../../../auth/openid/configured-provider.ts'
 import { redirectUri } from '../../../auth/openid/provider.ts'
-import { renewsOffline } from '../../../config/tables/auth-table.ts'
 import { failed, ok, skipped, warning, type Check } from '../check.ts'
 import { unreadableByNode } from './provider-files.ts'
 import { checkSamlProvider } from './saml-provider.ts'
@@ -32,11 +31,6 @@ export const identityProvider: Check = {
         'Set routing.public_url, and register this address with the path /sign-in at the provider.',
       )
     }
-    const leaving = renewsOffline(config.auth)
-      ? ''
-      : ' Without offline_access in auth.openid_scopes, users whom it disables may keep access for auth.lifetime_seconds.'
-    return ok(
-      `${issuer} responds.${leaving} Its redirect URI for Atelier must be ${redirectUri(publicUrl)}`,
-    )
+    return ok(`${issuer} responds. Its redirect URI for Atelier must be ${redirectUri(publicUrl)}`)
   },
 }

@@ -20,7 +20,7 @@ import { placePlainIde } from '../../../fixtures/sessions/plain-ide.ts'
 import { until, WAIT_LIMIT_MS } from '../../../fixtures/until.ts'
 
 /** Starts two nodes behind nginx, and a realm as the manual describes it. */
-async function startSite(t: Test, scopes: readonly string[], renewSeconds: number) {
+async function startSite(t: Test, isOffline: boolean, renewSeconds: number) {
   const realm = await createRealm()
   const place = await dataDirectory(t)
   const { nodes, db } = await startTestCluster(t, {
@@ -31,7 +31,7 @@ async function startSite(t: Test, scopes: readonly string[], renewSeconds: numbe
         openid_issuer: realm.issuer,
         openid_client_id: CLIENT.id,
         openid_client_secret_file: await clientSecretFile(t),
-        openid_scopes: ['openid', 'profile', ...scopes],
+        ...(!isOffline && { openid_offline_access: false }),
         openid_renew_seconds: renewSeconds,
         required_group: 'workbench',
         admin_group: 'atelier-admins',
@@ -108,9 +108,28 @@ async function signOut(page: Page): Promise<void> {
   await page.getByRole('button', { name: 'Sign in', exact: true }).waitFor()
 }
 
-t.test('with offline_access, Atelier follows Keycloak while users are away', async (t) => {
-  const site = await startSite(t, ['offline_access'], 1)
+t.test('by default, Atelier follows Keycloak while users are away', async (t) => {
+  const site = await startSite(t, true, 1)
   const { realm, addresses, address, browser, hire, schedule, tick, rowOf } = site
+
+  await t.test('users sign in although Keycloak refuses them offline_access', async (t) => {
+    const { name } = await makeAccount(t)
+    const mappings = `/users/${await realm.addUser(name, ['workbench'])}/role-mappings/realm`
+    await realm.admin('DELETE', mappings, await realm.admin<object[]>('GET', mappings))
+    const page = await site.visit(name)
+    await menuOf(page).waitFor()
+    t.ok((await rowOf(name))['refresh_sign_in'], 'the user lacks the role')
+
+    type Scope = { id: string; name: string }
+    const [client] = await realm.admin<Scope[]>('GET', `/clients?clientId=${CLIENT.id}`)
+    const scopes = `/clients/${client?.id}/optional-client-scopes`
+    const offline = (await realm.admin<Scope[]>('GET', scopes)).find(
+      (scope) => scope.name === 'offline_access',
+    )
+    await realm.admin('DELETE', `${scopes}/${offline?.id}`)
+    t.teardown(() => realm.admin('PUT', `${scopes}/${offline?.id}`))
+    t.ok((await rowOf((await hire()).name))['refresh_sign_in'], 'the client lacks the scope')
+  })
 
   await t.test('schedules run after a sign-out, and stop when the user is disabled', async (t) => {
     const { name, page, user, token } = await hire()
@@ -216,7 +235,7 @@ t.test('with offline_access, Atelier follows Keycloak while users are away', asy
 
 t.test("without offline_access, Atelier follows the user's session at Keycloak", async (t) => {
   // Only the sign-out causes a renewal. If another one overlapped it, the refusal would count as that of a used token.
-  const site = await startSite(t, [], 3600)
+  const site = await startSite(t, false, 3600)
   const { realm, addresses, browser, hire, schedule, tick, rowOf, renewNow } = site
 
   await t.test('Keycloak signs a user out of Atelier', async (t) => {

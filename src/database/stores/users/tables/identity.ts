@@ -12,6 +12,7 @@ export const USERS: PersonalTable = {
          denied_at = own.denied_at, unchecked_since = own.unchecked_since, is_logged_out = own.is_logged_out,
          refresh_token = own.refresh_token, refresh_sign_in = own.refresh_sign_in, refresh_ends_at = own.refresh_ends_at,
          renewal_tried_at = own.renewal_tried_at, is_renewing = own.is_renewing,
+         confirmation_grace_until = own.confirmation_grace_until, former_used_at = null,
          accepted_terms = own.accepted_terms, muted_mail = own.muted_mail, version = renamed.version + 1
        from atelier.users as own
        where own.user_name = $1 and renamed.user_name = $2`,
