@@ -1,4 +1,4 @@
-// Builds all files of a release into one folder, by default release/. Refuses unless all tests have a valid result.
+// Builds all files of a release into one folder, by default release/. Refuses unless all tests have passed on this code.
 import { execFileSync, spawnSync } from 'node:child_process'
 import {
   copyFileSync,
@@ -12,7 +12,8 @@ import {
 } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { importSource } from '../test/runner/compile.js'
-import { flakyTests, missingProofs } from '../test/runner/proofs.js'
+import { openRecord, SUITE_COMMANDS } from '../test/runner/record.js'
+import { testProcesses, testsIn } from '../test/runner/run-files.js'
 import { PROJECT } from './npm-package.js'
 
 const { TEST_CACHE } = await importSource('test/fixtures/cache.ts')
@@ -21,16 +22,15 @@ const HELM = join(TEST_CACHE, 'helm-4/bin/helm')
 
 const { version } = JSON.parse(read('package.json'))
 const folder = resolve(process.argv[2] ?? join(PROJECT, 'release'))
+const record = openRecord()
+const longTests = testProcesses(testsIn('test/long')).map(({ files }) => files.join())
 const obstacles = [
   run('git', ['status', '--porcelain']) !== '' && 'Commit or remove your changes: git status',
   !read('CHANGELOG.md').includes(`\n## ${version}\n`) &&
     `Give CHANGELOG.md the heading "## ${version}".`,
-  !isFormatted() && 'Format the files: npm run format',
   spawnSync('rpmbuild', ['--version']).status !== 0 && 'Install rpmbuild: apt-get install rpm',
   existsSync(folder) && `Remove ${folder}, or name another folder.`,
-  ...missingProofs().map(
-    (command) => `These tests have not passed since their files changed. Run as root: ${command}`,
-  ),
+  ...missingRuns().map((command) => `Tests have not passed on this code. Run as root: ${command}`),
 ].filter(Boolean)
 if (obstacles.length > 0) {
   process.stderr.write(`${[`Atelier ${version} cannot be released:`, ...obstacles].join('\n  ')}\n`)
@@ -59,8 +59,14 @@ try {
   rmSync(draft, { recursive: true, force: true })
 }
 
+function missingRuns() {
+  const isMissing = (name) => !record.get(name)?.passed
+  const suites = Object.values(SUITE_COMMANDS).filter(isMissing)
+  return longTests.some(isMissing) ? [...suites, 'npm run test:long'] : suites
+}
+
 function listFlakyTests() {
-  const names = flakyTests()
+  const names = longTests.filter((name) => record.get(name).isFlaky)
   if (names.length === 0) return
   const heading = 'These tests are flaky. They have failed and passed on the same code:'
   process.stdout.write(`\n${[heading, ...names].join('\n  ')}\n`)
@@ -81,13 +87,6 @@ function packChart() {
   ])
   renameSync(join(own, `atelier-${version}.tgz`), join(draft, `atelier-chart-${version}.tgz`))
   rmSync(own, { recursive: true })
-}
-
-/** Checks the format here, because a change of documents alone does not repeat `npm run check`. */
-function isFormatted() {
-  return (
-    spawnSync(join(PROJECT, 'node_modules/.bin/oxfmt'), ['--check'], { cwd: PROJECT }).status === 0
-  )
 }
 
 function read(file) {

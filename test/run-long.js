@@ -1,19 +1,11 @@
 // Runs the long tests. See `npm run test:long -- --help`.
 import { randomInt } from 'node:crypto'
-import { existsSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { InvalidArgumentError, program } from 'commander'
 import { importSource, PROJECT } from './runner/compile.js'
-import {
-  changesSince,
-  git,
-  keepResult,
-  keptResult,
-  neededParts,
-  projectFiles,
-  saveResults,
-} from './runner/proofs.js'
+import { git, openRecord } from './runner/record.js'
 import {
   conclude,
   runScript,
@@ -25,104 +17,77 @@ import {
   testsIn,
 } from './runner/run-files.js'
 
-const { byLastChange, partsIn } = await importSource('test/runner/choose-parts.ts')
 const { preparationsFor } = await importSource('test/runner/preparations.ts')
+const { partOf, rotation } = await importSource('test/runner/rotation.ts')
 const { runParts, verdictOf } = await importSource('test/runner/run-parts.ts')
 
-/** What one of the slowest tests takes. With less time left, `--fill` starts no further test. */
-const MINUTES_OF_A_TEST = 12
-/** How many commits decide the order of the parts. */
-const HISTORY = 200
+/** How many minutes before the end of `--fill` the last test starts, and the first attempts end. The rest is for retries. */
+const LAST_START = 16
+const LAST_END = 9
 
 const options = program
   .name('npm run test:long --')
-  .description(
-    'Runs parts of the long tests, by default all. Skips tests that have passed since the files of their part last changed.',
-  )
+  .description('Runs long tests, by default all. Skips those that have passed on the same files.')
   .argument('[parts...]', 'folders or files below test/long/')
-  .option('--changed <commit>', 'add the parts that the changes since this commit touch')
-  .option('--fill <minutes>', 'fill this time with the parts whose code changed last', minutes)
+  .option('--fill <minutes>', 'fill this time with the tests whose turn it is', minutes)
   .option('--again', 'also run tests that have passed before')
-  .option(
-    '--save',
-    'run nothing, and write the stored results into the project, for other machines',
-  )
   .parse()
   .opts()
 
-const files = projectFiles()
-const parts = partsIn(files)
-if (options.save) {
-  if (process.argv.length > 3) program.error('--save runs no test, so it takes no other argument.')
-  const { file, count } = saveResults(parts)
-  say(`${file} has ${count} results. Commit it to use them on other machines.`)
-  process.exit()
-}
-const chosen = chosenTests()
-if (chosen.size === 0 && options.fill === undefined) {
-  say(`The changes since ${options.changed} touch no part.`)
-  process.exit()
-}
+const record = openRecord()
 // Unlike the quick tests, these look for new examples.
 const seed = process.env.ATELIER_TEST_SEED ?? String(randomInt(2 ** 31))
 say(`Properties use the seed ${seed}. To repeat this run, set ATELIER_TEST_SEED=${seed}.`)
 
 /** Whether each preparation of this run has succeeded, by its command. */
 const prepared = new Map()
-const ended = await run([...chosen])
-const left = []
-if (options.fill !== undefined) {
-  const others = neededParts(parts).filter((part) => !chosen.has(part))
-  const hasTime = () => performance.now() / 60_000 + MINUTES_OF_A_TEST <= options.fill
-  for (const part of byLastChange(others, commits())) {
-    if (hasTime()) ended.push(...(await run([[part, testsIn(`test/long/${part.name}`)]], hasTime)))
-    else left.push(part.name)
-  }
-}
+const chosen = chosenTests()
+const ended = chosen.length > 0 ? await run(chosen, Infinity) : []
+if (options.fill !== undefined) await fill(options.fill * 60_000)
 report()
 
-/** Returns the test files of each part that the arguments name. */
+/** Returns the test files that the arguments name. */
 function chosenTests() {
-  const { changed, fill } = options
-  const changes = changed === undefined ? [] : changesSince(changed)
-  if (changes === undefined) {
-    program.error(`--changed needs a commit of this repository, and ${changed} is none.`)
-  }
-  const isAll = program.args.length === 0 && changed === undefined && fill === undefined
-  const touched = isAll
-    ? neededParts(parts)
-    : parts.filter((part) => changes.some(part.isTouchedBy))
-  const tests = [...program.args, ...touched.map(({ name }) => name)].flatMap((path) => {
+  const paths = program.args.length === 0 && options.fill === undefined ? [''] : program.args
+  const tests = paths.flatMap((path) => {
     if (existsSync(join(PROJECT, 'test/long', path))) return testsIn(join('test/long', path))
-    const names = parts.map(({ name }) => name).join(', ')
-    return program.error(`There is no test/long/${path}. The parts are: ${names}.`)
+    const parts = readdirSync(join(PROJECT, 'test/long')).join(', ')
+    return program.error(`There is no test/long/${path}. The parts are: ${parts}.`)
   })
-  const byPart = new Map()
-  for (const test of new Set(tests)) {
-    const part = parts.find(({ name }) => test.startsWith(`test/long/${name}/`))
-    byPart.set(part, [...(byPart.get(part) ?? []), test])
-  }
-  return byPart
+  return [...new Set(tests)]
 }
 
-/** Runs the tests of these parts side by side, so that no processor waits for the last test of a part. */
-async function run(testsOfParts, mayStart) {
-  say(`\n${testsOfParts.map(([{ name }]) => name).join(', ')}`)
-  setUp(testsOfParts.flatMap(([, tests]) => tests))
-  const plans = testsOfParts.map(([part, tests]) => {
-    const { runnable, skipped } = sortOut(tests)
-    const code = part.fingerprint()
-    return { name: part.name, runnable, skipped, code }
-  })
-  const processes = plans.flatMap(({ runnable }) => testProcesses(runnable))
-  const planOf = (name) => plans.find((plan) => plan.name === name.split('/')[2])
+/** Runs the other tests in their rotation. `end` is in ms since the start of this process. */
+async function fill(end) {
+  const others = testProcesses(testsIn('test/long').filter((file) => !chosen.includes(file)))
+  const filesOf = new Map(others.map(({ name, files }) => [name, files]))
+  const commitCount = Number(git(['rev-list', '--count', 'HEAD']))
+  for (const names of rotation([...filesOf.keys()], commitCount)) {
+    if (!mayStartBefore(end)) return say(`\nNo time is left for ${names[0]} and those after it.`)
+    const files = names.flatMap((name) => filesOf.get(name))
+    ended.push(...(await run(files, end)))
+  }
+}
+
+function mayStartBefore(end) {
+  return performance.now() < end - LAST_START * 60_000
+}
+
+/** Runs test files side by side, so that no processor waits for the last test of a part. Nothing outlasts `end`. */
+async function run(files, end) {
+  const parts = [...new Set(files.map(partOf))]
+  say(`\n${parts.join(', ')}`)
+  setUp(files)
+  const { runnable, skipped } = sortOut(files)
+  const processes = testProcesses(runnable)
   // The name of a shared process does not say which of its files ran.
-  const keyOf = (name) => processes.find((each) => each.name === name).files.join()
+  const filesOf = (name) => processes.find((other) => other.name === name).files
+  const firstEnd = end - LAST_END * 60_000
   const all = await runParts(
     processes.map(({ name }) => name),
     {
-      prepare: (name) => preparationsFor(planOf(name).runnable).every(prepareOnce),
-      run: (names, onEnd) =>
+      prepare: (name) => prepare(filesOf(name), firstEnd),
+      run: (names, onEnd, isRetry) =>
         runTests(
           processes.filter(({ name }) => names.includes(name)),
           // Fewer than for the quick tests, because these start larger clusters.
@@ -131,26 +96,32 @@ async function run(testsOfParts, mayStart) {
             seed,
             isPatient: true,
             onEnd,
-            mayStart,
+            mayStart: () => isRetry || mayStartBefore(end),
+            endsAt: isRetry ? end : firstEnd,
           },
         ),
-      kept: (name) => keptResult(planOf(name).code, keyOf(name)),
-      keep: (name, result) => keepResult(planOf(name).code, keyOf(name), result),
+      kept: (name) => record.get(filesOf(name).join()),
+      keep: (name, result) => record.set(filesOf(name).join(), result),
     },
     { again: options.again },
   )
-  return plans.map((plan) => {
-    const results = all.filter(({ name }) => planOf(name) === plan)
+  return parts.map((part) => {
+    const isOwn = ({ name, what }) => partOf(name ?? what) === part
+    const results = all.filter(isOwn)
     const seconds = results.reduce((sum, result) => sum + result.seconds, 0)
-    const processCount = processes.filter(({ name }) => planOf(name) === plan).length
-    return { ...plan, results, seconds, verdict: verdictOf(results, processCount) }
+    const verdict = verdictOf(results, processes.filter(isOwn).length)
+    return { name: part, skipped: skipped.filter(isOwn), results, seconds, verdict }
   })
 }
 
-function prepareOnce(command) {
-  const key = command.join(' ')
-  if (!prepared.has(key)) prepared.set(key, runScript(command))
-  return prepared.get(key)
+/** Returns whether all that these files need is installed; undefined if the time has run out. */
+function prepare(files, endsAt) {
+  for (const command of preparationsFor(files)) {
+    const key = command.join(' ')
+    if (!prepared.has(key)) prepared.set(key, runScript(command, endsAt))
+    if (!prepared.get(key)) return prepared.get(key)
+  }
+  return true
 }
 
 function report() {
@@ -159,7 +130,7 @@ function report() {
   say('\n   time  result         part')
   for (const { name, seconds, verdict } of ended) row(seconds, verdict, name)
   row(performance.now() / 1000, '', 'in total, with tests side by side')
-  if (left.length > 0) say(`\nNo time was left for: ${left.join(', ')}`)
+  say(`\nThe record of this code is ${record.path}`)
   const results = ended.flatMap((part) => part.results)
   const flaky = results.filter(({ isFlaky }) => isFlaky).map(({ name }) => name)
   if (flaky.length > 0)
@@ -168,15 +139,6 @@ function report() {
     results,
     ended.flatMap(({ skipped }) => skipped),
   )
-}
-
-/** Returns the files of the last commits, newest first. */
-function commits() {
-  const log = git('log', `-${HISTORY}`, '--name-only', '--no-renames', '--format=tformat:/')
-  return log
-    .join('\n')
-    .split(/^\/$/m)
-    .map((each) => each.split('\n').filter(Boolean))
 }
 
 function minutes(text) {

@@ -4,7 +4,7 @@ import { availableParallelism, cpus } from 'node:os'
 import { join, relative, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { PROJECT } from './runner/compile.js'
-import { keepResult, suiteProofs } from './runner/proofs.js'
+import { openRecord, SUITE_COMMANDS } from './runner/record.js'
 import {
   conclude,
   runTests,
@@ -25,17 +25,14 @@ const { values, positionals: paths } = parseArgs({
   options: { e2e: { type: 'boolean' } },
   allowPositionals: true,
 })
+const suite = values.e2e ? 'e2e' : 'quick'
 const files =
   paths.length > 0
     ? paths.flatMap((path) => testsIn(relative(PROJECT, resolve(path))))
-    : testsOfSuite(values.e2e ? 'e2e' : 'quick')
+    : testsOfSuite(suite)
 
-// Only a run in a clone counts for a release. Finding out what it proves takes longer than a few unit tests.
-const mayProve = values.e2e || files.some((file) => file.startsWith('test/docs/'))
-const canProve = mayProve && existsSync(join(PROJECT, '.git'))
-const proofs = (canProve ? suiteProofs().flat() : []).filter(({ tests }) =>
-  tests.every((file) => files.includes(file)),
-)
+// Only a run of the whole suite in a clone counts for a release.
+const record = paths.length === 0 && existsSync(join(PROJECT, '.git')) ? openRecord() : undefined
 const began = performance.now()
 if (files.some((file) => !NEEDS_NOTHING.test(file))) setUp(files)
 const { runnable, skipped } = sortOut(files)
@@ -54,9 +51,7 @@ const results = await runTests(processes, {
 if (results.length > 1) showSlowest()
 conclude(results, skipped)
 const isWhole = skipped.length === 0 && results.every(({ outcome }) => outcome.skipped.length === 0)
-for (const { code, command } of proofs) {
-  keepResult(code, command, isWhole && process.exitCode === 0 ? { passed: true } : undefined)
-}
+record?.set(SUITE_COMMANDS[suite], { passed: isWhole && process.exitCode === 0 })
 
 function showSlowest() {
   const slowest = results.toSorted((a, b) => b.seconds - a.seconds).slice(0, SLOWEST)

@@ -5,7 +5,7 @@ import { DEFECTS } from '../chaos/defects.ts'
 import { LAB_DEFECTS } from '../chaos/lab/defects.ts'
 import { BUILT_PROGRAM } from '../fixtures/cluster.ts'
 
-// The long parts that plant these defects do not run after a change of the product alone.
+// The long tests that plant these defects run only now and then.
 t.test('each defect for the checkers of chaos still fits the built program', async (t) => {
   const folder = dirname(BUILT_PROGRAM)
   const program = readdirSync(folder)

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { importSource, PROJECT } from './compile.js'
 import { processesFor } from './processes.js'
-import { runProcesses } from './run-processes.js'
+import { runProcesses, secondsUntil } from './run-processes.js'
 import { temporaryHome } from './temporary-home.js'
 
 const { TEST_CACHE } = await importSource('test/fixtures/cache.ts')
@@ -41,13 +41,16 @@ export function setUp(files) {
     ['test/setup.js', ...new Set(needs)],
     ['lint/install-linters.sh'],
   ]
-  if (!steps.every(runScript)) process.exit(1)
+  if (!steps.every((step) => runScript(step))) process.exit(1)
 }
 
-/** Runs a script of the project with its arguments, and returns whether it has succeeded. */
-export function runScript([script, ...args]) {
+/** Runs a script of the project with its arguments, and returns whether it has succeeded; undefined if it had to end at `endsAt`. */
+export function runScript([script, ...args], endsAt = Infinity) {
+  const limit = endsAt === Infinity ? [] : ['timeout', '-k', '20', String(secondsUntil(endsAt))]
   const program = script.endsWith('.sh') ? 'bash' : process.execPath
-  return spawnSync(program, [join(PROJECT, script), ...args], { stdio: 'inherit' }).status === 0
+  const [file, ...words] = [...limit, program, join(PROJECT, script), ...args]
+  if (spawnSync(file, words, { stdio: 'inherit' }).status === 0) return true
+  return performance.now() < endsAt ? false : undefined
 }
 
 /** Splits test files into those that this machine can run, and skipped ones. Call it after `setUp`, which installs packages. */
@@ -71,12 +74,13 @@ export function testProcesses(files) {
  * Runs processes, and prints a line for each. Returns their results with the counts of their tests. `onEnd` gets each at once.
  * Unless `isPatient` is set, a wait fails after a minute.
  */
-export async function runTests(processes, { atOnce, seed, isPatient, onEnd, mayStart }) {
+export async function runTests(processes, { atOnce, seed, isPatient, onEnd, mayStart, endsAt }) {
   const results = []
   await runProcesses(processes, {
     project: PROJECT,
     atOnce,
     mayStart,
+    endsAt,
     secondsAtMost: isPatient ? 1800 : 600,
     environment: {
       ATELIER_TEST_SEED: seed,
@@ -86,8 +90,10 @@ export async function runTests(processes, { atOnce, seed, isPatient, onEnd, mayS
       }),
       ...account,
     },
-    onEnd: ({ text, failures, ...ended }) => {
+    onEnd: ({ text, failures, isOutOfTime, ...ended }) => {
       const { name, passed, seconds, output } = ended
+      if (isOutOfTime)
+        return say(`The time of this run has ended ${name} after ${seconds.toFixed(0)} s.`)
       say(`${passed ? 'passed' : 'FAILED'} ${seconds.toFixed(1).padStart(6)} s  ${name}`)
       if (!passed) say(`${failures}\n(complete output: ${relative(PROJECT, output)})`)
       const result = { ...ended, outcome: outcomeOf(name, text, passed) }

@@ -89,3 +89,20 @@ t.test('a test fails if what it needs cannot be installed, and the others run', 
   t.equal(await run(), 'FAILED')
   t.strictSame(calls, ['prepare a', 'prepare b', 'b'])
 })
+
+t.test('a test whose installation or retry runs out of time has no result of it', async (t) => {
+  const outcome = { passed: 0, failed: 1, skipped: [] }
+  const results = await runParts(['late', 'broken'], {
+    prepare: (name) => (name === 'late' ? undefined : true),
+    async run([name = ''], onEnd, isRetry) {
+      if (!isRetry) onEnd({ name, passed: false, seconds: 1, processorSeconds: 1, outcome })
+    },
+    kept: () => undefined,
+    keep() {},
+  })
+  t.strictSame(
+    results.map(({ name, passed }) => [name, passed]),
+    [['broken', false]],
+  )
+  t.equal(verdictOf([], 2), '0 of 2 ran')
+})

@@ -15,10 +15,10 @@ export interface Result {
 
 /** How parts run their processes, and where they keep the results. */
 export interface PartRunner {
-  /** Installs what a process needs, and returns whether that has succeeded. */
-  prepare(name: string): boolean
-  /** Runs the processes with these names, and calls `onEnd` as each ends. */
-  run(names: readonly string[], onEnd: (result: Result) => void): Promise<unknown>
+  /** Installs what a process needs, and returns whether that has succeeded; undefined if the time has run out. */
+  prepare(name: string): boolean | undefined
+  /** Runs the processes with these names, and calls `onEnd` as each ends. Those for which the time runs out have no result. */
+  run(names: readonly string[], onEnd: (result: Result) => void, isRetry: boolean): Promise<unknown>
   /** Returns the last result on the present code. */
   kept(name: string): Result | undefined
   /** Stores a result. Without one, forgets the stored result. */
@@ -48,22 +48,23 @@ export async function runParts(
     if (kept?.passed && !again) results.set(name, { ...kept, isKept: true })
   }
   const open = names.filter((name) => !results.has(name))
-  const ready = open.filter((name) => runner.prepare(name))
-  for (const name of open.filter((each) => !ready.includes(each))) {
+  const prepared = new Map(open.map((name) => [name, runner.prepare(name)]))
+  const ready = open.filter((name) => prepared.get(name))
+  for (const name of open.filter((other) => prepared.get(other) === false)) {
     const outcome = { passed: 0, failed: 1, skipped: [] }
     // It is not stored, because a failed installation says nothing about the test.
     results.set(name, { name, passed: false, seconds: 0, processorSeconds: 0, outcome })
   }
-  if (ready.length > 0) await runner.run(ready, note)
+  if (ready.length > 0) await runner.run(ready, note, false)
   for (const name of ready.filter((each) => results.get(each)?.passed === false)) {
-    await runner.run([name], note)
+    await runner.run([name], note, true)
   }
   return [...results.values()]
 }
 
 /** Returns the result of a part in a few words. `processCount` includes the processes for which no time was left. */
 export function verdictOf(results: readonly Result[], processCount = results.length): string {
-  if (results.length === 0) return 'skipped'
+  if (processCount === 0) return 'skipped'
   if (results.some(({ passed }) => !passed)) return 'FAILED'
   if (results.length < processCount) return `${results.length} of ${processCount} ran`
   if (results.some(({ isFlaky }) => isFlaky)) return 'flaky'

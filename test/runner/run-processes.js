@@ -8,21 +8,22 @@ const { needsOf } = await importSource('test/runner/file-needs.ts')
 
 /**
  * Runs the processes, `atOnce` of them at the same time. Calls `onEnd` with the result of each. Ends a process after
- * `secondsAtMost`, because a test may hang. Once `mayStart` returns false, it only waits for the running ones.
+ * `secondsAtMost`, because a test may hang. Once `mayStart` returns false, it only waits for the running ones. At
+ * `endsAt`, in ms since the start of this process, it ends those too, and their results have `isOutOfTime`.
  */
 export async function runProcesses(processes, { atOnce, onEnd, mayStart = () => true, ...how }) {
   const waiting = new Map(processes.map((each) => [each.name, each]))
   const running = new Map()
   while (waiting.size + running.size > 0) {
+    if (!mayStart()) waiting.clear()
     const name = running.size < atOnce && nextToStart([...waiting.keys()], [...running.keys()])
     if (name) {
       running.set(name, run(waiting.get(name), how))
       waiting.delete(name)
-    } else {
+    } else if (running.size > 0) {
       const result = await Promise.race(running.values())
       running.delete(result.name)
       onEnd(result)
-      if (!mayStart()) waiting.clear()
     }
   }
 }
@@ -47,14 +48,15 @@ const withTerminals = (name, command) =>
 /** Reports the processor time with `times`, the shell's command for the time of its children and of all their awaited children. */
 const MEASURED = `timeout -k 20 "$@"; code=$?; times >&3; exit $code`
 
-async function run({ name, command }, { project, secondsAtMost, environment }) {
+async function run({ name, command }, { project, secondsAtMost, endsAt = Infinity, environment }) {
   const output = join(project, '.tap', 'results', `${name.replaceAll('/', '-')}.tap`)
   mkdirSync(dirname(output), { recursive: true })
   const file = openSync(output, 'w')
   const began = performance.now()
+  const seconds = Math.min(secondsAtMost, secondsUntil(endsAt))
   const child = spawn(
     'sh',
-    ['-c', MEASURED, 'sh', String(secondsAtMost), ...isolated(name, withTerminals(name, command))],
+    ['-c', MEASURED, 'sh', String(seconds), ...isolated(name, withTerminals(name, command))],
     {
       cwd: project,
       env: { ...process.env, ...environment, TAP_TIMEOUT: String(secondsAtMost - 10) },
@@ -71,10 +73,16 @@ async function run({ name, command }, { project, secondsAtMost, environment }) {
     output,
     text,
     passed: code === 0,
+    isOutOfTime: code !== 0 && performance.now() >= endsAt,
     seconds: (performance.now() - began) / 1000,
     processorSeconds: processorSeconds(times),
     failures: code === 0 ? '' : failuresIn(text),
   }
+}
+
+/** Returns the whole seconds until a time of `performance.now()`. At least one, because timeout(1) takes 0 for no limit. */
+export function secondsUntil(time) {
+  return Math.max(1, Math.ceil((time - performance.now()) / 1000))
 }
 
 function processorSeconds(times) {

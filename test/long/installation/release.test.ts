@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { machine } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
@@ -7,22 +7,18 @@ import { dataDirectory } from '../../fixtures/atelier.ts'
 import { TEST_CACHE } from '../../fixtures/cache.ts'
 import { helm } from '../helm/fixtures/chart.ts'
 import { PROJECT } from '../../packages/tarball-contents.ts'
-import { LONG_PARTS } from '../../runner/long-parts.ts'
 
 const FLAKY = 'test/long/tour/tour.test.ts'
 
 /** Records in the test's own cache that all tests have passed, but one. The test cannot run them all. */
 const PRETEND = `
-  import { importSource } from './test/runner/compile.js'
-  import * as proofs from './test/runner/proofs.js'
+  import { openRecord, SUITE_COMMANDS } from './test/runner/record.js'
   import { testProcesses, testsIn } from './test/runner/run-files.js'
-  const keep = (code, name) => proofs.keepResult(code, name, name === process.argv[1] ? undefined : { name, passed: true, isFlaky: name === '${FLAKY}' })
-  const { partsIn } = await importSource('test/runner/choose-parts.ts')
-  for (const part of partsIn(proofs.projectFiles())) {
-    const code = part.fingerprint()
-    for (const { files } of testProcesses(testsIn('test/long/' + part.name))) keep(code, files.join())
-  }
-  for (const { code, command } of proofs.suiteProofs().flat()) keep(code, command)`
+  const record = openRecord()
+  const long = testProcesses(testsIn('test/long')).map(({ files }) => files.join())
+  for (const name of [...long, ...Object.values(SUITE_COMMANDS)]) {
+    record.set(name, { passed: name !== process.argv[1], isFlaky: name === '${FLAKY}' })
+  }`
 
 const [clone, cache] = [await dataDirectory(t), await dataDirectory(t)]
 const inClone = execa({ cwd: clone, env: { ATELIER_TEST_CACHE: cache } })
@@ -38,7 +34,6 @@ const { version } = JSON.parse(readFileSync(join(PROJECT, 'package.json'), 'utf8
 const copy =
   'git ls-files -zco --exclude-standard | tar -c --null -T - | tar -xC "$0" && cp -a node_modules "$0"'
 await execa({ cwd: PROJECT })`sh -c ${copy} ${clone}`
-rmSync(join(clone, 'test/long/results.jsonl'), { force: true })
 await inClone`git init -q`
 await commit()
 symlinkSync(join(TEST_CACHE, 'helm-4'), join(cache, 'helm-4'))
@@ -48,32 +43,22 @@ t.test('without results, the release names all tests', async (t) => {
   t.equal(exitCode, 1)
   t.match(stderr, /Run as root: npm test$/m)
   t.match(stderr, /Run as root: npm run test:e2e$/m)
-  t.match(stderr, `npm run test:long -- ${Object.keys(LONG_PARTS).join(' ')}`)
+  t.match(stderr, /Run as root: npm run test:long$/m)
 })
 
 t.test('one missing test file prevents the release', async (t) => {
   await pretend('test/long/cluster/balancers.test.ts')
-  t.match(await release(), { exitCode: 1, stderr: /^[^\n]*\n[^\n]*npm run test:long -- cluster$/ })
+  t.match(await release(), { exitCode: 1, stderr: /^[^\n]*\n[^\n]*npm run test:long$/ })
 })
 
-t.test('after a change of the manual, only the tests that read it must run again', async (t) => {
-  await pretend('none')
-  await inClone`sh -c ${'printf "\\nMore.\\n" | tee -a docs/reference/gloss*'}`
-  await commit()
-  t.match(await release(), {
-    exitCode: 1,
-    stderr: /^.*\n.*npm test -- test\/docs .*\n.*npm run test:e2e -- test\/e2e\/.*$/,
-  })
-})
-
-t.test('a change of the code ends the results of its parts, the tour and npm test', async (t) => {
+t.test('any change ends all results', async (t) => {
   await pretend('none')
   await inClone`sh -c ${'echo // More. >>src/errors.ts'}`
   t.match((await release()).stderr, 'Commit or remove your changes')
   await commit()
   t.match(await release(), {
     exitCode: 1,
-    stderr: /npm test\n.*test:e2e\n.*test:long -- server tour$/,
+    stderr: /npm test\n.*test:e2e\n.*test:long$/,
   })
   t.notOk(existsSync(folder))
 })
@@ -98,18 +83,3 @@ t.test('with all results, one folder has the files of the release', async (t) =>
   t.equal((await there`rpm -qp --queryformat %{VERSION} ${rpm}`).stdout, version)
   t.match(helm('template', join(folder, chart)).text, `atelier:${version}`)
 })
-
-t.test(
-  'saved results of long tests count on another machine, until their code changes',
-  async (t) => {
-    await pretend('none')
-    await inClone`npm run test:long -- --save`
-    rmSync(join(cache, 'passed'), { recursive: true })
-    await inClone`sh -c ${'echo // More. >>src/errors.ts'}`
-    await commit()
-    t.match(await release(), {
-      exitCode: 1,
-      stderr: /npm test\n.*test:e2e\n.*test:long -- server tour$/,
-    })
-  },
-)
