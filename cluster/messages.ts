@@ -49,12 +49,6 @@ export const wireMetaSchema = z
 
 export type WireMeta = z.infer<typeof wireMetaSchema>
 
-/**
- * Only nodes of release 0.4.0 read these flags, as `servesIdeFiles`, `runsApps` and `givesPageKeys`. Beside a member without
- * them, such a node turns off shared IDE files, places no app there, and gives pages of sessions all rights of their user.
- */
-const FLAGS_FOR_0_4_0 = { f: 1, p: 1, k: 1 } as const
-
 /** The properties of a member do not fit into a datagram. Nothing was sent. */
 export class MetaTooLargeError extends Error {
   readonly code = 'META_TOO_LARGE'
@@ -94,7 +88,6 @@ export function toWire(
     ...(draining && { d: 1 as const }),
     ...(metricsUrl !== undefined && { m: metricsUrl }),
     ...(unreachable.length > 0 && { x: unreachable.join('\n') }),
-    ...FLAGS_FOR_0_4_0,
     ...(going && { g: going }),
   }
   // Measure with the longest possible numbers, so that the size cannot exceed the limit later.

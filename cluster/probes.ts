@@ -81,7 +81,7 @@ export class Probes {
     const relays = this.#relaysTo(host)
     const [ofMember, ofRelays] = await Promise.all([
       Promise.all([this.#ping(host, ms), ...relays.map((relay) => this.#ping(host, ms, relay))]),
-      // These pings replace Lifeguard's nack, which release 0.4.0 would count as malformed.
+      // These pings replace Lifeguard's nack, which the messages of the library lack.
       Promise.all(relays.map((relay) => this.#ping(relay, ms))),
     ])
     if (respondsByTcp || ofMember.includes(true)) {

@@ -14,7 +14,7 @@ import { print, textTable } from './print.ts'
 /** How long the node may read a source, in ms. A large archive takes minutes. */
 const RESOLVE_MS = 660_000
 const POLL_INTERVAL_MS = 1000
-/** A node that has not reported after this many polls is of an earlier release, or has lost its Launcher. */
+/** A node that has not reported after this many polls has lost its Launcher. */
 const MAX_SILENT_POLLS = 60
 
 export type ImageOptions = ConfigOptions & JsonOption & UserOption & { readonly wait?: boolean }

@@ -53,8 +53,6 @@ interface JobsDeps {
   readonly webhookHosts: () => readonly string[]
   /** Throws BAD_REQUEST if the cluster would not send what a request asks for. */
   readonly checkNotify: (user: string, request: JobRequest) => Promise<void>
-  /** Returns the running nodes that would ignore the choices about a job's results. */
-  readonly nodesWithoutResults?: () => readonly string[]
   readonly scripts: SubmittedScripts
   readonly gate: Pick<TakeBackGate, 'wait'>
   readonly reconcile: () => void
@@ -114,7 +112,6 @@ export class Jobs {
     const { request, granted, maxUnfinished } = await this.#grant(user, wish)
     // The runs of a schedule continue if the site later changes its mail.
     if (schedule === null) await this.#deps.checkNotify(user, request)
-    if (request.results ?? request.notify?.files) this.#requireResults()
     const ofScript = await this.#deps.scripts.take(request, by, wish.text)
     const job = { ...request, ...granted, ...ofScript, id: newId(), session, schedule, tick }
     const imageDigest = await this.#deps.images.choose({ ...job, imageDigest: wish.imageDigest })
@@ -217,13 +214,6 @@ export class Jobs {
     if (known === undefined || known.includes(cluster)) return
     const message = `There is no Launcher cluster with this name. Available: ${known.join(', ')}.`
     throw new AtelierError('CLUSTER_UNKNOWN', message)
-  }
-
-  #requireResults(): void {
-    const old = this.#deps.nodesWithoutResults?.() ?? []
-    if (old.length === 0) return
-    const message = `HTML, a folder for results and files for readers work once an administrator has upgraded these nodes: ${old.join(', ')}.`
-    throw new AtelierError('BAD_REQUEST', message)
   }
 
   #cacheRow(row: WorkbenchJob | undefined): WorkbenchJob | undefined {

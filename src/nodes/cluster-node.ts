@@ -10,22 +10,13 @@ export const PROTOCOL = 1
  * What this node can do within the protocol. Raise it for a feature that must wait until other nodes have it, and compare
  * their `protocolLevel`.
  *
- * - 0: the releases before 0.4.0
- * - 1: release 0.4.0
- * - 2: the node records its level
- * - 3: the node gives a retiring node no work
- * - 4: the node knows the `results` of jobs, and their files for readers
+ * - 0: the releases that record no level
+ * - 4: release 0.5.0
  */
 export const PROTOCOL_LEVEL = 4
 
-/** The level that all nodes need before a job may choose its results. An older node would mail a notebook with its code. */
-export const RESULTS_LEVEL = 4
-
-/** The level that all nodes need before one may retire. */
-export const RETIREMENT_LEVEL = 3
-
 /** The lowest level beside which this node runs. `tooOldError` names its release. */
-export const MIN_PROTOCOL_LEVEL = 1
+export const MIN_PROTOCOL_LEVEL = 4
 
 /**
  * Above this difference in ms, a running node warns about its clock, because it could soon not

@@ -100,7 +100,7 @@ export function isTooOld({ protocolLevel }: NodeRow): boolean {
 export function tooOldError(nodes: readonly NodeRow[]): JoinError {
   const names = nodes.map(({ name, version }) => `${name} (${version})`).join(', ')
   return new JoinError(
-    `These nodes are too old to run beside this version of Atelier: ${names}. Upgrade all nodes to 0.4.0 first, or stop all nodes and upgrade them together.`,
+    `These nodes are too old to run beside this version of Atelier: ${names}. Upgrade all nodes to 0.5.0 first, or stop all nodes and upgrade them together.`,
   )
 }
 

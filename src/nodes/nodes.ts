@@ -13,7 +13,6 @@ import {
   type NodeState,
   type NodeStore,
   type NodeView,
-  RETIREMENT_LEVEL,
 } from './cluster-node.ts'
 import type { FindAddressUser } from './recovery/address-user.ts'
 import type { DeadServers } from './recovery/dead-servers.ts'
@@ -74,13 +73,6 @@ export class Nodes {
     const { store, entrance } = this.#deps
     if (name === entrance()) {
       const message = `All users connect through ${name}. Name another node in routing.node first.`
-      throw new AtelierError('CANNOT_RETIRE', message)
-    }
-    const old = (await store.all()).filter(
-      (row) => row.leased && row.protocolLevel < RETIREMENT_LEVEL,
-    )
-    if (old.length > 0) {
-      const message = `These nodes would still give work to ${name}, so upgrade them first: ${old.map((row) => row.name).join(', ')}.`
       throw new AtelierError('CANNOT_RETIRE', message)
     }
     const row = await store.retire(name, change)

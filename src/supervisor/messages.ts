@@ -9,9 +9,6 @@ export const nodeMessage = z.discriminatedUnion('type', [
 
 export type NodeMessage = z.infer<typeof nodeMessage>
 
-/** The variable with which a supervisor asks its node for `waiting`. Up to release 0.4.0, that message ends a supervisor. */
-export const REPORT_WAITS = 'ATELIER_REPORT_WAITS'
-
 /** The message with which a process passes SIGHUP on to `atelier start`, which reads the configuration for all. */
 export const RELOAD_MESSAGE = { type: 'reload' } as const
 

@@ -1,6 +1,6 @@
 import type { Config } from '../config.ts'
 import type { Listener } from './listener.ts'
-import { nodeMessage, REPORT_WAITS } from './messages.ts'
+import { nodeMessage } from './messages.ts'
 import type { NodeIdentity } from './node-identity.ts'
 import { childEnvironment, configNews, type StartContext, type Stops } from './start-context.ts'
 import { logFile, SupervisedProcess } from './supervised-process.ts'
@@ -57,7 +57,6 @@ export async function superviseNode(
       environment: () => ({
         ...childEnvironment(config(), context),
         ...identity?.environment,
-        [REPORT_WAITS]: 'yes',
         ATELIER_NODE: listener && (listener.isHeld ? 'again' : 'first'),
       }),
       logFile: logFile(config(), 'node.log'),

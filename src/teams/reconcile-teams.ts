@@ -57,8 +57,8 @@ export class ReconcileTeams implements Task {
     if (found === undefined) return
     for (const team of ready) {
       const { name } = team
-      // Release 0.3.0 has stored no fingerprint, so its folders are repaired once.
-      const applied = team.report?.fingerprints?.[name]
+      // A folder without a stored fingerprint is repaired once.
+      const applied = team.report?.fingerprints[name]
       if (applied !== undefined && applied === found.fingerprints[name]) continue
       // An order that has begun meanwhile explains the difference.
       if (!isDeepStrictEqual(await store.list(name), [team])) continue

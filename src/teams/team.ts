@@ -36,8 +36,7 @@ export interface Team {
   readonly isAdopting: boolean
   /** The `desiredStateKey` that the last finished order had. */
   readonly tried: string | null
-  /** Reports that release 0.3.0 has stored lack some fields. */
-  readonly report: Partial<TeamReport> | null
+  readonly report: TeamReport | null
 }
 
 /** Stores teams. Every method throws DATABASE_UNAVAILABLE. */

@@ -63,11 +63,6 @@ t.test('unknown fields of newer versions are kept unchanged', async (t) => {
   t.same(wireMetaSchema.parse(JSON.parse(JSON.stringify(newer))), newer)
 })
 
-t.test('a member sends the flags that nodes of release 0.4.0 read', async (t) => {
-  const { f, p, k } = wireMetaSchema.parse(toWire(memberOf('a')))
-  t.strictSame({ f, p, k }, { f: 1, p: 1, k: 1 })
-})
-
 t.test('encoded metadata can be decoded again', async (t) => {
   const meta = { version: '1.2.3', sessions: 12, load: 0.5, draining: true }
   t.same(metaFromWire(toWire(memberOf('a', { meta }))), meta)

@@ -50,9 +50,9 @@ for (const [says, ownChanges, clusterChanges, ahead, message] of refusals) {
   })
 }
 
-t.test('a node does not join beside a node before release 0.4.0', async (t) => {
+t.test('a node does not join beside a node before release 0.5.0', async (t) => {
   const old = nodeView({ name: 'node-2', version: '0.3.0', protocolLevel: 0 })
-  checkOthers(own, [{ ...old, protocolLevel: 1 }])
+  checkOthers(own, [{ ...old, protocolLevel: 4 }])
   checkOthers(own, [{ ...old, leased: false }])
   t.throws(() => checkOthers(own, [old]), { message: /too old .*: node-2 \(0\.3\.0\)\./ })
 })

@@ -37,22 +37,22 @@ async function check(...tables: (readonly NodeRow[])[]) {
   return waits
 }
 
-t.test('a node refuses to start beside running nodes before 0.4.0, and names them', async (t) => {
+t.test('a node refuses to start beside running nodes before 0.5.0, and names them', async (t) => {
   const table = (renewed: number) => [
     oldNode(renewed, 3),
     oldNode(0, 3, { name: 'older', version: '0.2.0' }),
     oldNode(-100, 3, { name: 'killed' }),
-    oldNode(renewed, 3, { name: 'recent', version: '0.4.0', protocolLevel: 1 }),
+    oldNode(renewed, 3, { name: 'recent', version: '0.5.0', protocolLevel: 4 }),
   ]
   await t.rejects(check(table(0), table(2)), {
     name: 'JoinError',
     message:
-      'These nodes are too old to run beside this version of Atelier: old (0.3.0), older (0.2.0). Upgrade all nodes to 0.4.0 first, or stop all nodes and upgrade them together.',
+      'These nodes are too old to run beside this version of Atelier: old (0.3.0), older (0.2.0). Upgrade all nodes to 0.5.0 first, or stop all nodes and upgrade them together.',
   })
 })
 
 t.test('a node starts at once if no old node can be running', async (t) => {
-  for (const changes of [OWN, { protocolLevel: 1 }, { leftAt: at(1) }, { lostAt: at(1) }]) {
+  for (const changes of [OWN, { protocolLevel: 4 }, { leftAt: at(1) }, { lostAt: at(1) }]) {
     t.strictSame(await check([oldNode(0, 2, changes)]), [], JSON.stringify(changes))
   }
 })
@@ -79,25 +79,18 @@ t.test('the level of a node is that of its last start, in every schema', async (
   for (const bootId of ['first', 'second']) {
     await store.register({ ...OWN, bootId, url: '', gossipAddress: null, version: '1', lease: 1 })
     t.strictSame(await levels(), [PROTOCOL_LEVEL])
-    t.strictSame(
-      await database.query('select secrets_boot_id from atelier.nodes'),
-      [{ secrets_boot_id: bootId }],
-      'nodes of release 0.4.0 accept secrets beside this one',
-    )
   }
-  await database.query(`update atelier.nodes set boot_id = '0.4.0', secrets_boot_id = '0.4.0'`)
-  t.strictSame(await levels(), [1], 'after a downgrade')
+  await database.query(`update atelier.nodes set boot_id = 'of 0.4.0'`)
+  t.strictSame(await levels(), [0], 'after a downgrade')
   await database.query('alter table atelier.nodes drop protocol_level, drop protocol_boot_id')
-  t.strictSame(await levels(), [1], 'in the schema of 0.4.0')
-  await database.query('alter table atelier.nodes drop secrets_boot_id')
-  t.strictSame(await levels(), [0], 'in the schema of 0.3.0')
+  t.strictSame(await levels(), [0], 'in the schema of 0.4.0')
   await database.query('drop schema atelier cascade')
   await t.resolves(refuseTooOldNodes({ own: OWN, store, onWait() {}, signal }), 'without a schema')
 })
 
-t.test('release 0.4.0 can start on the current schema, and 0.3.0 cannot', async (t) => {
+t.test('release 0.5.0 can start on the current schema, and 0.4.0 cannot', async (t) => {
   const files = readdirSync(new URL('../../src/database/migrations/', import.meta.url))
   const applied = files.map((file) => file.replace(/\.sql$/, ''))
-  t.strictSame(missingMigrations(applied.slice(0, 49), applied), [])
-  t.throws(() => missingMigrations(applied.slice(0, 42), applied), /updated by a newer Atelier/)
+  t.strictSame(missingMigrations(applied.slice(0, 57), applied), [])
+  t.throws(() => missingMigrations(applied.slice(0, 49), applied), /updated by a newer Atelier/)
 })

@@ -46,6 +46,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/credentials/lake': ['slurm', 'r'],
   'long/disks/output-fills-disk': ['accounts', 'mounts'],
   'long/disks/student-fills-disk': ['accounts', 'mounts'],
+  'e2e/stored-data': ['accounts'],
   'long/disks/quotas': ['nfs', 'quota'],
   'long/failover/patroni': ['patroni', 'accounts'],
   'long/gpus/': ['cgroups'],

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { LAST_RELEASE, RELEASES, releasesSince } from '../fixtures/releases/releases.ts'
+import { LAST_RELEASE } from '../fixtures/releases/releases.ts'
 import { preparationsFor } from './preparations.ts'
 
 const LONG = join(import.meta.dirname, '../long')
@@ -12,27 +12,14 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   'kubernetes/site.test.ts': [],
 }
 
-/** Returns the versions of the releases that the text of a test names. */
-function namedVersions(text: string): readonly string[] {
-  const releases = [
-    ...(/\bof RELEASES\b/.test(text) ? RELEASES : []),
-    ...(text.includes('LAST_RELEASE') ? [LAST_RELEASE] : []),
-    ...RELEASES.flatMap((release) => {
-      if (text.includes(`releasesSince('${release.version}')`))
-        return releasesSince(release.version)
-      return text.includes('programOf(') && text.includes(`'${release.version}'`) ? [release] : []
-    }),
-  ]
-  return releases.map(({ version }) => version)
-}
-
-t.test('each long test builds exactly the releases that it uses', async (t) => {
+t.test('each long test builds the last release if it uses it, and no other', async (t) => {
   const files = readdirSync(LONG, { recursive: true, encoding: 'utf8' })
   for (const file of files.filter((name) => name.endsWith('.test.ts'))) {
     const built = preparationsFor([`test/long/${file}`])
       .filter(([script]) => script === 'test/fixtures/releases/build.sh')
       .flatMap(([, ...versions]) => versions)
-    const used = EXCEPTIONS[file] ?? namedVersions(readFileSync(join(LONG, file), 'utf8'))
+    const isNamed = readFileSync(join(LONG, file), 'utf8').includes('LAST_RELEASE')
+    const used = EXCEPTIONS[file] ?? (isNamed ? [LAST_RELEASE.version] : [])
     t.strictSame(new Set(built), new Set(used), file)
   }
 })

@@ -1,12 +1,7 @@
 import { join } from 'node:path'
 import { TEST_CACHE } from '../fixtures/cache.ts'
 import { guestKind } from '../fixtures/guests/guest-kind.ts'
-import {
-  LAST_RELEASE,
-  type Release,
-  RELEASES,
-  releasesSince,
-} from '../fixtures/releases/releases.ts'
+import { LAST_RELEASE } from '../fixtures/releases/releases.ts'
 import { PACKAGES } from '../long/identity/directory/packages.ts'
 import { PACKAGES as OF_LIMITS } from '../long/limits/packages.ts'
 import { RPM_HOST } from '../long/systems/places.ts'
@@ -24,7 +19,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   [/^(apps\/(examples|real-checks|slurm)|kubernetes\/apps)\./, 'test/long/apps/install.sh'],
   [/^browser\/web-apps\./, 'test/long/browser/install-frameworks.js'],
   [
-    /^(chaos\/|installation\/(deb|team-upgrade)\.|maintenance\/earlier|tour\/)/,
+    /^(chaos\/|installation\/(deb|team-upgrade)\.|maintenance\/earlier|tour\/|upgrade\/(?!assets\.))/,
     BUILD_RELEASES,
     LAST_RELEASE.version,
   ],
@@ -120,17 +115,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   [/^systems\/rpm/, 'test/long/systems/build-rpms.sh'],
   [/^systems\/rpm\./, 'test/fixtures/hosts/debian-root.sh', TEST_CACHE, RPM_HOST.join(' ')],
   [/^teams\/rstudio\./, 'test/fixtures/conda.sh', join(TEST_CACHE, 'renv'), 'r-base=4.4', 'r-renv'],
-  [/^upgrade\/(audit|compute-nodes|gossip|node-by-node)\./, BUILD_RELEASES, LAST_RELEASE.version],
-  [/^upgrade\/(compute-nodes|too-old)\./, BUILD_RELEASES, '0.3.0'],
-  [/^upgrade\/(one-server|users)\./, BUILD_RELEASES, ...versionsOf(RELEASES)],
-  [/^upgrade\/slurm\./, BUILD_RELEASES, ...versionsOf(releasesSince('0.1.0-early.2'))],
-  [/^upgrade\/static-files\./, BUILD_RELEASES, '0.1.0-early.2'],
-  [/^upgrade\/apps-and-clients\./, BUILD_RELEASES, ...versionsOf(releasesSince('0.2.0'))],
 ]
-
-function versionsOf(releases: readonly Release[]): readonly string[] {
-  return releases.map(({ version }) => version)
-}
 
 /** Returns the commands that must run before these long tests. Each is a script with its arguments. */
 export function preparationsFor(files: readonly string[]): readonly (readonly string[])[] {

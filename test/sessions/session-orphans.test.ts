@@ -72,21 +72,6 @@ t.test('the row of an earlier run gets the newer run, and stays kept', async (t)
   t.match(ended.logged.warn, strictly([{ from: 'launcher' }]))
 })
 
-t.test('a run without a copy is described by the earlier row of the same user', async (t) => {
-  const older = session({ ...STOPPED, name: 'earlier', cluster: 'old' })
-  const rowAfter = async (changes: Partial<Job>) => {
-    const node = nodeWith([older], [listed(changes, 2)])
-    await node.run()
-    t.equal(node.logged.warn.length, node.row() === older ? 1 : 2)
-    return node.row()
-  }
-  const startedAt = new Date(7000)
-  const taken = await rowAfter({ submissionTime: startedAt.toISOString() })
-  t.match(taken, strictly({ epoch: 2, name: 'earlier', cluster: null, startedAt }))
-  t.equal(await rowAfter({ user: 'mallory' }), older)
-  t.equal(await rowAfter({ tags: ['key:other.2'] }), older)
-})
-
 t.test(
   'a job without a valid copy keeps running, and administrators get one warning',
   async (t) => {

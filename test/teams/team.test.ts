@@ -51,7 +51,8 @@ t.test('a folder is ready until its access changes or a repair is requested', as
   t.equal(stateOf(ready), 'ready')
   t.equal(stateOf({ ...ready, repairs: 1 }), 'changing')
   t.equal(stateOf({ ...ready, members: [member('ann', 'reader')] }), 'changing')
-  const report = { isDone: true, checked: 0, left: 0, examples: [], problem: 'EIO' }
+  const counts = { checked: 0, left: 0, taken: 0, examples: [], unchanged: [], fingerprints: {} }
+  const report = { ...counts, isDone: true, problem: 'EIO' }
   t.equal(stateOf({ ...ready, report }), 'failed')
 })
 

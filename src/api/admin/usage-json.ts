@@ -12,8 +12,7 @@ const figures = {
   cpuHours: z.number().describe('Measured processor time.'),
   memoryGibHours: z.number().describe('Measured memory in GiB, times hours.'),
   gpuHours: z.number().describe('Requested GPUs, times hours.'),
-  // Nodes of release 0.2.0 do not send it.
-  busyGpuHours: z.number().default(0).describe('Measured use of the GPUs that the nodes assign.'),
+  busyGpuHours: z.number().describe('Measured use of the GPUs that the nodes assign.'),
 }
 
 /** The usage in some months. */

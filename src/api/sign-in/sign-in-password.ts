@@ -58,7 +58,6 @@ export function passwordRoutes(api: Api, deps: PasswordDeps): void {
       method: 'post',
       path: '/sign-in/password',
       summary: 'Sign in with user name and password',
-      // Not in the body, where nodes of release 0.1.0-early.2 refuse unknown fields.
       query: {
         prompts: z
           .enum(['true', 'false'])

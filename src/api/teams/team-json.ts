@@ -40,7 +40,6 @@ export const teamResponse = z.object({
   ),
   state: z.enum(['ready', 'changing', 'failed']).describe('Whether the files follow the members.'),
   note: z.string().nullable().describe('The progress, the problem, or which files were left out.'),
-  // Nodes of release 0.3.0 do not send it.
   unchanged: z
     .array(
       z.object({

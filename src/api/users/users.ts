@@ -61,7 +61,7 @@ const listUsers = {
       body: z.object({
         items: z.array(userResponse),
         next: z.string().nullable().describe('Null on the last page.'),
-        group: z.string().optional().describe('The group, which earlier releases ignore.'),
+        group: z.string().optional().describe('The group that was requested.'),
       }),
     },
   },

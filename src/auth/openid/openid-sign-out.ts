@@ -118,8 +118,6 @@ export class OpenIdSignOut {
   }
 
   async #idTokenOf(id: string): Promise<string | undefined> {
-    // A cookie from release 0.1.0-early.2 contains the ID token itself.
-    if (id.includes('.')) return id
     const record = await this.#deps.store.find(id)
     return record && this.#sealed.open(record.sealedIdToken)
   }

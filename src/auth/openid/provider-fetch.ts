@@ -8,7 +8,7 @@ let agent: Dispatcher | undefined
 
 /** Does the same as the global `fetch`, but with the authorities of this system and the proxy of the environment. */
 export const fetchFromProvider: CustomFetch = async (url, init) => {
-  // Unlike curl, release 0.4.0 uses HTTP_PROXY for HTTPS too, and the sign-in of a site may depend on that.
+  // Unlike curl, this uses HTTP_PROXY for HTTPS too, as the manual promises.
   const fallback = env['http_proxy'] || env['HTTP_PROXY'] || env['all_proxy']
   agent ??= outgoingAgent((origin) => findProxy(origin, { ...env, all_proxy: fallback }))
   return fetchThrough(agent, url, init)

@@ -6,7 +6,7 @@ interface SelectedUser {
   readonly access: string
   readonly role: string | null
   readonly lock: object | null
-  /** Missing if the name service does not answer, or from the nodes of release 0.3.0. */
+  /** Missing if the name service does not answer. */
   readonly isAdministrator?: boolean | undefined
 }
 

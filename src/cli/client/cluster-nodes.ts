@@ -20,8 +20,7 @@ const nodeBody = z.looseObject({
   sessions: z.int(),
   jobs: z.int(),
   load: z.number().nullable(),
-  // Nodes of release 0.1.0-early.1 do not send these two.
-  unreachable: z.array(z.string()).default([]),
+  unreachable: z.array(z.string()),
   clockAheadMs: z.number().nullish(),
   startedAt: z.string(),
   seenAt: z.string(),

@@ -14,7 +14,6 @@ const userBody = z.looseObject({
   subject: z.string().nullable(),
   signedInAt: z.string().nullable(),
   accessEndsAt: z.string().nullable(),
-  // Nodes of earlier releases do not send these seven.
   realName: z.string().optional(),
   email: z.string().optional(),
   isAdministrator: z.boolean().optional(),
@@ -33,7 +32,6 @@ const userBody = z.looseObject({
 const named = z.looseObject({ id: z.string(), name: z.string().nullable() })
 const detailsBody = userBody.extend({
   sessions: z.array(named.extend({ state: z.string() })),
-  // Nodes of earlier releases do not send these three.
   warnings: z.array(z.string()).optional(),
   roles: z.array(z.string()).optional(),
   failedSessions: z
@@ -113,8 +111,7 @@ export class ClusterUsers extends ApiCalls {
     dataTo: string | null,
   ): Promise<{ readonly dataTo: string; readonly warnings: readonly string[] }> {
     const answer = await this.client.request('POST', `${pathOf(name)}/release`, { dataTo })
-    // Nodes of earlier releases send no warnings.
-    return z.object({ dataTo: z.string(), warnings: z.array(z.string()).default([]) }).parse(answer)
+    return z.object({ dataTo: z.string(), warnings: z.array(z.string()) }).parse(answer)
   }
 
   /** Returns what Atelier stores about a user. */

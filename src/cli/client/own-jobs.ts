@@ -41,7 +41,6 @@ const jobBody = z.looseObject({
   profile: text,
   node: z.string(),
   host: text,
-  // Nodes of release 0.1.0-early.1 do not have these.
   waitsFor: text.optional(),
   expectedStart: text.optional(),
   endsAt: text.optional(),
@@ -88,12 +87,7 @@ interface WantedJobs {
 export class OwnJobs extends ApiCalls {
   /** Submits a job exactly once, even if the connection breaks. */
   async submit(body: object, textBase64?: string): Promise<OwnJob> {
-    try {
-      return await this.#post('/api/v1/jobs', { ...body, textBase64 })
-    } catch (error) {
-      if (textBase64 === undefined || !refusesText(error)) throw error
-      return this.submit(body)
-    }
+    return this.#post('/api/v1/jobs', { ...body, textBase64 })
   }
 
   /** Submits a new job with the same request. With `sameImage`, it keeps the version of its image. */
@@ -200,15 +194,6 @@ export class OwnJobs extends ApiCalls {
     const headers = { 'idempotency-key': randomUUID() }
     return jobBody.parse(await this.client.request('POST', path, body, headers))
   }
-}
-
-/** Nodes up to release 0.3.0 take no text, and read the file themselves. */
-function refusesText(error: unknown): boolean {
-  if (!(error instanceof CommandFailure)) return false
-  return (
-    error.code === 'REQUEST_TOO_LARGE' ||
-    (error.code === 'BAD_REQUEST' && error.message.includes('textBase64'))
-  )
 }
 
 /** Returns whether this failure is temporary, such as during the restart of a node. */

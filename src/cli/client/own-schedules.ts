@@ -63,7 +63,7 @@ export class OwnSchedules extends ApiCalls {
     return z.object({ items: z.array(scheduleBody) }).parse(answer).items
   }
 
-  /** Returns the ids of the schedules whose file is missing. Nodes up to release 0.4.0 name none. */
+  /** Returns the ids of the schedules whose file is missing. It names none if the files cannot be checked. */
   async withoutFile(): Promise<readonly string[]> {
     const named = z.object({ items: z.array(z.object({ id: z.string() })).default([]) })
     const answer = await this.client

@@ -131,11 +131,7 @@ export class OwnSessions extends ApiCalls {
 
   /** Returns the names of the site's apps. */
   async appNames(): Promise<readonly string[]> {
-    const answer = await this.client.request('GET', '/api/v1/apps').catch((error: unknown) => {
-      // Nodes of release 0.1.0 have no apps.
-      if (error instanceof CommandFailure && error.code === 'NOT_FOUND') return { items: [] }
-      throw error
-    })
+    const answer = await this.client.request('GET', '/api/v1/apps')
     return namesBody.parse(answer).items.map(({ name }) => name)
   }
 

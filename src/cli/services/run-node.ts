@@ -15,7 +15,7 @@ import { createLog } from '../../log.ts'
 import { nodeAccount } from '../../system/accounts/node-account.ts'
 import { programFiles } from '../../system/program-files.ts'
 import { bindSmallPort } from '../../gateway/listen.ts'
-import { type NodeMessage, REPORT_WAITS } from '../../supervisor/messages.ts'
+import type { NodeMessage } from '../../supervisor/messages.ts'
 import { lastingPath } from '../../supervisor/program-copy.ts'
 import { keepBallast } from '../../system/files/ballast.ts'
 import { systemdLink } from '../../system/systemd-link.ts'
@@ -102,8 +102,7 @@ async function runOn(
       sockets: { metrics: inherited.metrics, redirect },
       onWait(what, limit) {
         systemd.notifyStatus(what, limit)
-        if (environment[REPORT_WAITS])
-          tell({ type: 'waiting', what, isLimited: limit !== undefined })
+        tell({ type: 'waiting', what, isLimited: limit !== undefined })
       },
     })
     const { port, signInToken } = node

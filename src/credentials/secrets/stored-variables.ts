@@ -2,9 +2,6 @@ import type { Variables } from '../../jobs/requests/job-variables.ts'
 import type { Task } from '../../system/task.ts'
 import type { SecretBox } from './secret-box.ts'
 
-/** How often the task looks for rows in clear text, which a node of release 0.4.0 may have written meanwhile. */
-const SWEEP_MS = 3_600_000
-
 /** Converts a job or request between its form in memory and its form in the database. */
 export interface VariableCodec {
   stored<T extends { readonly environment: Variables }>(request: T): T
@@ -20,13 +17,13 @@ interface StoredVariablesDeps {
   ) => Promise<void>
 }
 
-/** Encrypts the variables of jobs and schedules, also in existing rows. */
+/** Encrypts the variables of jobs and schedules, and once after each start those that are stored in clear text. */
 export class StoredVariables implements VariableCodec, Task {
   readonly name = 'encrypt-variables'
-  /** Shorter than SWEEP_MS, so that a failed sweep is retried soon. */
+  /** Only a failed sweep is repeated. */
   readonly period = 30_000
   readonly #deps: StoredVariablesDeps
-  #sweptAt = -Infinity
+  #isSwept = false
 
   constructor(deps: StoredVariablesDeps) {
     this.#deps = deps
@@ -42,8 +39,8 @@ export class StoredVariables implements VariableCodec, Task {
 
   async run(signal: AbortSignal): Promise<void> {
     const { box, rewrite } = this.#deps
-    if (performance.now() - this.#sweptAt < SWEEP_MS) return
+    if (this.#isSwept) return
     await rewrite((variables) => box.sealVariables(variables), signal)
-    this.#sweptAt = performance.now()
+    this.#isSwept = true
   }
 }

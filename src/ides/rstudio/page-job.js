@@ -27,11 +27,7 @@ async function submitOpenFile() {
     profile,
     options,
   }
-  return ask('POST', '/jobs', { ...job, textBase64: await savedText(path) }).catch((error) => {
-    // Nodes up to release 0.3.0 take no text, and read the file themselves.
-    if (error.code !== 'REQUEST_TOO_LARGE' && !error.message.includes('textBase64')) throw error
-    return ask('POST', '/jobs', job)
-  })
+  return ask('POST', '/jobs', { ...job, textBase64: await savedText(path) })
 }
 
 /** Returns a file in base64, because a node may need a helper to read it. Returns undefined if it is too large, or R does not send it. */

@@ -20,8 +20,7 @@ type RStudioDeps = Omit<IdeDeps, 'find'> & { readonly find: () => Promise<RServe
 const frontStatus = z.object({
   busy: z.boolean(),
   savedBytes: z.number().nullable(),
-  // The fronts of releases up to 0.4.0 lack this field.
-  ignoredOptions: z.array(z.string()).optional(),
+  ignoredOptions: z.array(z.string()),
 })
 
 /** RStudio behind the front of its session (`front/`), with or without RStudio Server. The proxy removes the prefix. */
@@ -88,16 +87,13 @@ export class RStudio implements Ide {
 }
 
 async function statusOf(probe: Probe, signal: AbortSignal): Promise<z.infer<typeof frontStatus>> {
-  const { status, body } = await probe(STATUS_PATH, signal)
-  // A session that release 0.1.0-early.1 or 0.1.0-early.2 started has no front.
-  if (status !== 200) return { busy: false, savedBytes: null }
-  return frontStatus.parse(JSON.parse(body))
+  return frontStatus.parse(JSON.parse((await probe(STATUS_PATH, signal)).body))
 }
 
 /** Returns a sentence for each line of the site's rsession.conf that a session ignores. */
 export async function ignoredOptions(read: Reader): Promise<readonly string[]> {
   const status = await read(STATUS_PATH)
-  return status === undefined ? [] : (frontStatus.parse(JSON.parse(status)).ignoredOptions ?? [])
+  return status === undefined ? [] : frontStatus.parse(JSON.parse(status)).ignoredOptions
 }
 
 /** Requests that pages send without user activity: the long poll, the renewal of the sign-in, the state, and checks for changed files. */

@@ -21,9 +21,9 @@ const SPELLINGS: Readonly<Record<string, string>> = {
 }
 
 /** Returns a session's name as SSH can take it, such as `my-thesis` for "My Thesis"; its id if nothing is left. */
-function hostLabelOf({ id, name }: Named, spellings = SPELLINGS): string {
+function hostLabelOf({ id, name }: Named): string {
   const plain = (name ?? '').normalize('NFKD').replaceAll(/\p{M}/gu, '').toLowerCase()
-  const spelled = plain.replaceAll(/\p{L}/gu, (letter) => spellings[letter] ?? letter)
+  const spelled = plain.replaceAll(/\p{L}/gu, (letter) => SPELLINGS[letter] ?? letter)
   return spelled.match(/[a-z0-9_]+/g)?.join('-') ?? id
 }
 
@@ -52,11 +52,7 @@ export function sessionsNamed<S extends Named>(
   const byId = sessions.filter(({ id }) => id === wanted)
   if (byId.length > 0) return byId
   const named = sessions.filter(
-    (each) =>
-      each.name?.toLowerCase() === wanted.toLowerCase() ||
-      hostLabelOf(each) === wanted ||
-      // Editors and git remember the labels of release 0.2.0.
-      hostLabelOf(each, {}) === wanted,
+    (each) => each.name?.toLowerCase() === wanted.toLowerCase() || hostLabelOf(each) === wanted,
   )
   const running = named.filter((each) => !hasEnded(each))
   return running.length > 0 ? running : named

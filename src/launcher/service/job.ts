@@ -236,7 +236,7 @@ export interface JobPort {
   readonly address: '127.0.0.1' | '::1'
   /** The name of the listening process, in printable ASCII. */
   readonly process: string
-  /** A name for people, with the script and its folder. Launchers and agents of older releases send none. */
+  /** A name for people, with the script and its folder. Other plugins may send none. */
   readonly title?: string | undefined
   /** Identifies the listening socket. Another socket never gets the same value, even on the same port. */
   readonly listener: string

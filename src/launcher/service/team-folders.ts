@@ -54,7 +54,6 @@ export const teamReport = z.object({
   left: z.int(),
   examples: z.array(z.string()),
   problem: z.string().nullable(),
-  // Release 0.3.0 has none of the following fields.
   unchanged: z
     .array(
       z.object({ reason: z.enum(UNCHANGED_REASONS), count: z.int(), paths: z.array(z.string()) }),
@@ -66,7 +65,7 @@ export const teamReport = z.object({
   fingerprints: z.record(z.string(), z.string()).default(() => ({})),
   /** In a preview: the group of the folder. */
   group: grant.optional(),
-  /** After `try`: whether the system's `mkdir` gives folders in a team a wrong mode. Release 0.4.0 lacks it. */
+  /** After `try`: whether the system's `mkdir` gives folders in a team a wrong mode. */
   isMkdirWrong: z.boolean().optional(),
 })
 

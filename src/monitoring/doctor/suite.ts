@@ -57,6 +57,7 @@ import { assignedAccounts } from './users/assigned-accounts.ts'
 import { pamService } from './users/pam-service.ts'
 import { quotas } from './users/quotas.ts'
 import { signIn } from './users/sign-in.ts'
+import { olderWork } from './sessions/older-work.ts'
 import { umask } from './users/umask.ts'
 import { user } from './users/user.ts'
 
@@ -81,6 +82,7 @@ export const SUITE: readonly Check[] = [
   clock,
   nodes,
   nodeHealth,
+  olderWork,
   membership,
   address,
   http,

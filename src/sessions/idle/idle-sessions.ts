@@ -45,7 +45,7 @@ export class BusySigns {
   ): Promise<BusyCause | false | undefined> {
     const load = this.#deps.usage.load(session, Math.min(window, WINDOW_MS))
     const programs = load?.workingPrograms
-    // Other plugins, and agents of releases up to 0.4.0, only count programs.
+    // Other plugins only count programs.
     if ((programs?.length ?? load?.terminalPrograms ?? 0) > 0)
       return { sign: 'terminal', programs: programs ?? [] }
     const { location } = session

@@ -111,7 +111,7 @@ export class SessionOrphans {
   async #takeBack(found: SessionJob, row: Session | undefined): Promise<boolean> {
     const { node, jobs, limits } = this.#deps
     const { job } = found
-    const copy = (await this.#copyOf(found)) ?? this.#copyOfOlderRun(found, row)
+    const copy = await this.#copyOf(found)
     if (copy === undefined) return true
     const { clusterJobId } = job
     const session: Session = {
@@ -141,14 +141,6 @@ export class SessionOrphans {
     const about = { session, user: job.user, job: job.id }
     log.warn(about, 'the database has forgotten a run whose job has no copy of its row')
     return undefined
-  }
-
-  /** Describes a run without a copy, such as one of release 0.1.0-early.1 or 0.1.0-early.2, by the row of an earlier run. */
-  #copyOfOlderRun(found: SessionJob, row: Session | undefined): SessionCopy | undefined {
-    const { job, session: id, epoch } = found
-    if (row?.user !== job.user || submissionKey(job) !== runKey({ id, epoch })) return undefined
-    const startedAt = Date.parse(job.submissionTime) || Date.now()
-    return { ...copyOfSession(row), epoch, cluster: this.#deps.cluster, startedAt }
   }
 
   async #write(session: Session, from: 'memory' | 'launcher'): Promise<boolean> {

@@ -16,7 +16,7 @@ const SLOW_MS = 60_000
 interface WebAppPort {
   readonly port: number
   readonly process: string
-  /** The script or tool and its folder. Agents of older releases send none. */
+  /** The script or tool and its folder. Some plugins send none. */
   readonly title?: string
 }
 

@@ -50,7 +50,6 @@ import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import { RowCopies } from '../../launcher/row-copies.ts'
 import type { LauncherClient } from '../../launcher/service/client.ts'
 import { splitJobId } from '../../launcher/service/plugin-requests.ts'
-import { RESULTS_LEVEL } from '../../nodes/cluster-node.ts'
 import type { KnownPeers } from '../../nodes/peers/known-peers.ts'
 import type { ReconcileSessions } from '../../sessions/reconcile-sessions.ts'
 import type { Usage } from '../../sessions/usage.ts'
@@ -102,7 +101,7 @@ export function wireJobs(opened: OpenedNode, deps: JobsDeps) {
 }
 
 function jobServices(opened: OpenedNode, deps: JobsDeps) {
-  const { live, node, database, clusterKey, joined, log } = opened
+  const { live, node, database, clusterKey, log } = opened
   const { launcher, ides, versions, usage, externalClusters, peers, variablesOf, hint } = deps
   const { jobStore: store, runningJobs, gate } = deps.work
   const { jobPlacement, maintenance } = deps.placement
@@ -151,11 +150,6 @@ function jobServices(opened: OpenedNode, deps: JobsDeps) {
     webhookHosts: () => live.config.jobs.webhook_hosts,
     checkNotify: (user, request) =>
       checkNotify({ live, store: new PostgresMailStore({ database }) }, user, request),
-    nodesWithoutResults: () =>
-      joined.nodes
-        .all()
-        .filter((row) => row.leased && row.protocolLevel < RESULTS_LEVEL)
-        .map((row) => row.name),
     scripts: new SubmittedScripts({
       texts,
       userFiles: scriptFiles(deps.homes),

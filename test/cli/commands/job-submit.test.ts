@@ -13,18 +13,15 @@ const JOB = jobJson(workbenchJob(), {
   usage: () => ({ cpuPercent: null, memoryBytes: null }),
   isReachable: () => true,
 })
-const UNKNOWN_FIELD = { code: 'BAD_REQUEST', message: 'Unrecognized key: "textBase64".' }
 
-/** Submits a file to a stand-in for a node of 0.3.0, and returns the text in each request. */
+/** Submits a file to a stand-in for a node, and returns the text in each request. */
 async function sentTexts(t: Test, token: string) {
   const texts: (string | undefined)[] = []
   const server = createServer((request, response) => {
     void json(request).then((body) => {
       const { textBase64 } = body as { textBase64?: string }
       texts.push(textBase64 && atob(textBase64))
-      response
-        .writeHead(textBase64 ? 400 : 201)
-        .end(JSON.stringify(textBase64 ? { error: UNKNOWN_FIELD } : JOB))
+      response.writeHead(201).end(JSON.stringify(JOB))
     })
   }).listen(0, '127.0.0.1')
   t.teardown(() => server.close())
@@ -44,12 +41,9 @@ async function sentTexts(t: Test, token: string) {
   return texts
 }
 
-t.test(
-  'a session sends the text of a script, and does without it for an earlier node',
-  async (t) => {
-    t.strictSame(await sentTexts(t, `atl_session.s1.1.${SECRET}`), ['echo alpha=1', undefined])
-  },
-)
+t.test('a session sends the text of a script', async (t) => {
+  t.strictSame(await sentTexts(t, `atl_session.s1.1.${SECRET}`), ['echo alpha=1'])
+})
 
 t.test('another computer does not send its own file at that path', async (t) => {
   t.strictSame(await sentTexts(t, `atl_${SECRET}`), [undefined])

@@ -61,7 +61,7 @@ const SESSION = {
   profile: null,
 } as const
 
-/** The ways to start work without an access check in the statement, as tasks and nodes of release 0.4.0 do. Each resolves to whether the work has started. */
+/** The ways to start work without an access check in the statement, as tasks do. Each resolves to whether the work has started. */
 const STARTS: Readonly<
   Record<string, (database: Transaction, schedule: Schedule) => Promise<boolean>>
 > = {

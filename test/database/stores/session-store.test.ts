@@ -94,36 +94,6 @@ t.test('a code stays with its sentence, whatever the words are', async (t) => {
   }
 })
 
-t.test('sentences of releases without codes keep their meaning, also after a code', async (t) => {
-  const released = [
-    ['reason', 'It did not answer within 60 seconds.', 'start-timeout'],
-    ['reason', 'It ended before it was ready: exit code 1.', 'ended-early'],
-    ['reason', 'No response from c7, which runs this session.', 'host-silent'],
-    ['reason', 'The Launcher no longer knows this session.', null],
-    ['reason', null, null],
-    ['stop_reason', 'Stopped after 8 hours without use.', 'limit'],
-    ['stop_reason', 'Stopped because it reached the maximum age of 24 hours.', 'limit'],
-    ['stop_reason', 'Stopped by an administrator.', 'administrator'],
-    ['stop_reason', 'Killed by an administrator.', 'administrator'],
-    ['stop_reason', null, null],
-  ] as const
-  await store.insert({ ...newSession, id: 'uncoded' })
-  await store.insert({ ...newSession, id: 'overwritten' })
-  await store.update('overwritten', 1, {
-    reason: 'Silent.',
-    reasonCode: 'host-silent',
-    stopReason: 'Too old.',
-    stopCode: 'limit',
-  })
-  const ids = ['uncoded', 'overwritten']
-  for (const [column, sentence, code] of released) {
-    await db.query(`update atelier.sessions set ${column} = $1 where id = any($2)`, [sentence, ids])
-    const rows = await store.some(ids)
-    const codes = rows.map((row) => (column === 'reason' ? row.reasonCode : row.stopCode))
-    t.strictSame(codes, [code, code], `${column}: ${sentence}`)
-  }
-})
-
 t.test('an update changes only the given columns', async (t) => {
   const before = await store.insert({ ...newSession, id: 'columns' })
   const changes: Required<SessionChanges> = {

@@ -141,7 +141,7 @@ export async function startScene(t: Test) {
       `insert into atelier.users (user_name, issuer, subject) values ($1, 'https://sso.example.com', $1)`,
     ),
     newGoneNode: inserted(`
-      insert into atelier.nodes (name, installation, boot_id, secrets_boot_id, url, version, lease_until, left_at)
+      insert into atelier.nodes (name, installation, boot_id, protocol_boot_id, url, version, lease_until, left_at)
       values ($1, 'x', 'y', 'y', 'http://127.0.0.1:1', '1.0.0', now(), now())`),
     node,
     cluster: 'Local',

@@ -33,7 +33,6 @@ t.test('a label is safe in a command line, and means one session', async (t) => 
 t.test('a label spells out special letters, and also works without them', async (t) => {
   const session = { id: 'a', name: 'Größe Łódź' }
   t.equal(hostLabelAmong([session], session, hasEnded), 'grosse-lodz')
-  t.strictSame(sessionsNamed([session], 'gro-e-odz', hasEnded), [session])
 })
 
 t.test("a host name loses the label of its own server, and not another's", async (t) => {

@@ -217,21 +217,4 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
     t.equal(await outputOf(namespace, jobs, id), 'kept\n')
     t.match(await kubectl('get', 'pvc', `-l=atelier/user=${user}`), /Bound .* 1Gi +RWO/)
   })
-
-  await t.test('the role of an early 0.1.0 still runs jobs, and removes their pods', async (t) => {
-    const role = JSON.parse(await kubectl('get', 'role/atelier-launcher', '-o=json')) as {
-      readonly rules: readonly { readonly resources: readonly string[] }[]
-    }
-    const added = ['services', 'namespaces', 'persistentvolumeclaims']
-    const rules = [
-      ...role.rules.filter(({ resources }) => !resources.some((each) => added.includes(each))),
-      { apiGroups: [''], resources: ['services'], verbs: ['create', 'get'] },
-    ]
-    await namespace.apply({ ...role, rules })
-    const jobs = await launcher(t)
-    const { id } = await jobs.submit(job(user, 'echo old', { exposedPorts: [{ targetPort: 80 }] }))
-    await untilReported(t, jobs, id, FINISHED)
-    await until(async () => (await kubectl('get', 'pods', `-l=atelier/job=${id}`)) === '')
-    t.equal(await outputOf(namespace, jobs, id), 'old\n')
-  })
 })

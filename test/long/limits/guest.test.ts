@@ -67,13 +67,6 @@ await t.test('all limits hold, whichever limit the first job had', async (t) => 
   t.match(await run('atelier doctor --only limits'), /has cgroups for all configured limits/)
 })
 
-await t.test('a unit that an earlier release has made threaded recovers', async (t) => {
-  await renewUnit()
-  const type = await run(`cd ${UNIT}; echo +cpu +pids > cgroup.subtree_control; cat cgroup.type`)
-  t.equal(type, 'domain threaded')
-  t.equal((await runScript(run, users.all, SHOW_LIMITS)).output, ALL_LIMITS)
-})
-
 await t.test('a job ends at its limits of memory and processes', async (t) => {
   t.match(await runScript(run, users.all, 'exec dd if=/dev/zero of=/dev/null bs=100M count=1'), {
     exitCode: 137,

@@ -4,17 +4,16 @@ import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import { BUILT_PROGRAM, startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
 import { JobScripts, jobNow, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { untilOwnResponses } from '../../fixtures/releases/own-answers.ts'
-import { releasesSince } from '../../fixtures/releases/releases.ts'
+import { LAST_RELEASE } from '../../fixtures/releases/releases.ts'
 import { openKernel, startKernel } from '../../fixtures/sessions/kernel.ts'
 import { until } from '../../fixtures/until.ts'
 import { HPC, startSlurmForNodes } from '../slurm/slurm-nodes.ts'
 
-// The first release has no plugin for Slurm.
-for (const { version, program } of releasesSince('0.1.0-early.2')) {
-  t.test(`sessions and jobs that release ${version} has started on Slurm keep running`, (t) =>
-    upgradeUnderWork(t, program),
-  )
-}
+const { version, program } = LAST_RELEASE
+
+t.test(`sessions and jobs that release ${version} has started on Slurm keep running`, (t) =>
+  upgradeUnderWork(t, program),
+)
 
 /** Starts work at the only node of a release, upgrades this node, and then replaces it with another one. */
 async function upgradeUnderWork(t: Test, program: string): Promise<void> {

@@ -110,12 +110,10 @@ t.test('a retirement outlasts a restart, but not a new server with that name', a
   )
 })
 
-t.test('neither the entrance retires, nor a node beside one of an earlier release', async (t) => {
-  const { api, facts, database } = await site(t, 'a', 'b')
+t.test('the entrance does not retire', async (t) => {
+  const { api, facts } = await site(t, 'a', 'b')
   facts.entrance = 'a'
   await t.rejects(api.retireNode('a'), { code: 'CANNOT_RETIRE', message: /routing\.node/ })
-  await database.query(`update atelier.nodes set protocol_level = 2 where name = 'a'`)
-  await t.rejects(api.retireNode('b'), { code: 'CANNOT_RETIRE', message: /upgrade them first: a/ })
 })
 
 t.test('load balancers do not use a retired node', async (t) => {

@@ -57,10 +57,9 @@ export function keptStore(database: Pick<Database, 'query'>): KeptStore {
         [name],
       ),
 
-    // Release 0.3.0 writes only renew_at.
     unused: (name) =>
       database.query<Kept>(
-        `${KEPT} where name = $1 and sealed is not null and coalesce(keep_alive_at, renew_at + interval '1 day') < now()
+        `${KEPT} where name = $1 and sealed is not null and keep_alive_at < now()
          and ${IS_FREE} limit 100`,
         [name],
       ),

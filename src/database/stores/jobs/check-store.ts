@@ -4,7 +4,7 @@ import { PostgresStore } from '../postgres-store.ts'
 
 /** Stores which nodes have compared the database with their Launcher. */
 export class PostgresCheckStore extends PostgresStore implements CheckStore {
-  /** Omits nodes that never checked, because nodes of releases 0.1.0-early.1 and 0.1.0-early.2 never will. */
+  /** Omits nodes that never checked, because they have had no work. */
   async checks(): Promise<Checks> {
     const [row] = await this.database.query<Checks>(
       `select atelier.incarnation() as incarnation,

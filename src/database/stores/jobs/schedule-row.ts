@@ -17,8 +17,7 @@ export function toSchedule(row: ScheduleRow): Schedule {
     missed: row.missed,
     overlap: row.overlap,
     enabled: row.enabled,
-    // Release 0.1.0-early.1 stores requests without options.
-    request: { ...row.request, options: row.request.options ?? null },
+    request: row.request,
     nextAt: row.next_at,
     lastAt: row.last_at,
     lastJob: row.last_job,

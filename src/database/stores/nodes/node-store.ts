@@ -31,7 +31,6 @@ type NodeTableRow = Columns<
   // A starting node reads the table before the migrations have added these columns.
   readonly protocol_level?: number | null
   readonly protocol_boot_id?: string | null
-  readonly secrets_boot_id?: string | null
 }
 
 /** SQL condition for a valid lease. A node that shut down normally has none. */
@@ -70,13 +69,9 @@ const GETS_NAME = `case
   else nodes.installation = excluded.installation
     and nodes.renewed_at < now() - ${EARLIER_BOOT_SILENCE_MS} * interval '1 millisecond' end`
 
-/**
- * Returns the level of a node's last start. Release 0.4.0 records none, but copies its boot id to `secrets_boot_id`.
- * It refuses secrets beside a node without that copy, so `register` writes it too.
- */
+/** Returns the level of a node's last start. Releases that record none leave the level of an earlier start in the row. */
 function protocolLevelOf(row: NodeTableRow): number {
-  if (row.protocol_boot_id === row.boot_id && row.protocol_level != null) return row.protocol_level
-  return row.secrets_boot_id === row.boot_id ? 1 : 0
+  return row.protocol_boot_id === row.boot_id ? (row.protocol_level ?? 0) : 0
 }
 
 function toNode(row: NodeTableRow): NodeRow {
@@ -175,10 +170,10 @@ export class PostgresNodeStore extends PostgresStore implements NodeStore {
     const row = await this.#change(
       `insert into atelier.nodes
          (name, installation, boot_id, url, gossip_address, version, lease_until, processors, memory_bytes, server_boot,
-          secrets_boot_id, protocol_boot_id, protocol_level)
-       values ($1, $2, $3, $4, $5, $6, ${LEASE('$7')}, $8, $9, $11, $3, $3, $12)
+          protocol_boot_id, protocol_level)
+       values ($1, $2, $3, $4, $5, $6, ${LEASE('$7')}, $8, $9, $11, $3, $12)
        on conflict (name) do update set
-         installation = excluded.installation, boot_id = excluded.boot_id, secrets_boot_id = excluded.boot_id, url = excluded.url,
+         installation = excluded.installation, boot_id = excluded.boot_id, url = excluded.url,
          gossip_address = excluded.gossip_address, version = excluded.version,
          protocol_boot_id = excluded.boot_id, protocol_level = excluded.protocol_level,
          processors = excluded.processors, memory_bytes = excluded.memory_bytes, server_boot = excluded.server_boot,

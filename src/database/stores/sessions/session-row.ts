@@ -1,7 +1,7 @@
 import type { SessionChanges } from '../../../sessions/session-store.ts'
 import type { ReasonCode, Session, StopCode } from '../../../sessions/session.ts'
 import { toAssignments, type Columns } from '../columns.ts'
-import { type Coded, coded, reasonCodeOf, stopCodeOf } from './reason-codes.ts'
+import { type Coded, coded, codeOf } from './reason-codes.ts'
 
 export type SessionRow = Columns<
   Omit<Session, 'app' | 'reasonCode' | 'stopCode' | 'startedAt' | 'isResumed' | 'isMovable'>
@@ -33,7 +33,7 @@ export function toSession(row: SessionRow): Session {
     desired: row.desired,
     state: row.state,
     reason: row.reason,
-    reasonCode: reasonCodeOf(row.reason, row.coded_reason),
+    reasonCode: codeOf(row.reason, row.coded_reason),
     logTail: row.log_tail,
     node: row.node,
     epoch: row.epoch,
@@ -48,7 +48,7 @@ export function toSession(row: SessionRow): Session {
     lastBusyAt: row.last_busy_at,
     keepUntil: row.keep_until,
     stopReason: row.stop_reason,
-    stopCode: stopCodeOf(row.stop_reason, row.coded_stop_reason),
+    stopCode: codeOf(row.stop_reason, row.coded_stop_reason),
     ...(row.resumed_epoch === row.epoch && { isResumed: true }),
     ...(row.server_failures ? { serverFailures: row.server_failures } : {}),
     ...(row.movable_epoch === row.epoch && { isMovable: true }),

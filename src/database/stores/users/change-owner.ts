@@ -1,10 +1,9 @@
 // Renames, releases and erases a user within a transaction.
 //
-// Work that has not ended must never change its owner, because it runs as the owner's account. Three rules keep starts
+// Work that has not ended must never change its owner, because it runs as the owner's account. Two rules keep starts
 // apart from a change:
 // - A request's statement shares the lock on the user's row, and fails if a change came first (access-check.ts).
 // - A task restarts a session or runs a schedule by changing its row. The change locks these rows before it checks for work.
-// - A node of release 0.4.0 may add a session or job after that check. The tables' statements leave it alone.
 import type { Transaction } from '../../connect.ts'
 import type { Hint } from '../../hints.ts'
 import type { Erasure, Release, Rename, TableChange } from './personal-table.ts'

@@ -15,10 +15,8 @@ export class PostgresUserStore extends PostgresStore implements UserStore {
 
   async noteUse(name: string, { uid, signedInBy }: NameUse): Promise<User> {
     const [row] = await this.database.query<UserRow>(
-      // A node of release 0.1.0-early.2 may have stored the claims of a user without this row.
-      `insert into atelier.users (user_name, uid, signed_in_by, signed_in_at, confirmed_at)
-       values ($1, $2, $3, case when $3::text is not null then now() end,
-         (select written_at from atelier.openid_users where user_name = $1))
+      `insert into atelier.users (user_name, uid, signed_in_by, signed_in_at)
+       values ($1, $2, $3, case when $3::text is not null then now() end)
        on conflict (user_name) do update set uid = coalesce(users.uid, $2),
          is_inherited = users.is_inherited and $2 is null,
          signed_in_by = coalesce($3, users.signed_in_by),

@@ -63,7 +63,6 @@ class Keeper:
         # After a network outage, the WebSocket can be later than the page's last request.
         if page not in self._discarded:
             run = Run(message["header"]["msg_id"], metadata["cellId"], message["content"]["code"], mark["index"], kernel, client)
-            # A page of release 0.2.0 that has stayed open sends neither, so its output goes into an unsaved version.
             run.is_for_file, run.after_draft = mark.get("isSaved", False), mark.get("number", 0)
             self.watch(kernel).start(run)
             notebook = self.notebook(mark["path"])

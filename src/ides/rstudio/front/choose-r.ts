@@ -57,7 +57,7 @@ export async function environmentOfR(
   }
 }
 
-/** Returns the copy of a folder in the home. Returns the folder itself if there is none, as with the runtimes of earlier releases. */
+/** Returns the copy of a folder in the home. Returns the folder itself if it cannot be copied. */
 async function lastingCopy(folder: string, env: Environment): Promise<string> {
   const script = '. "$ATELIER_RUNTIME/ides/environments/lasting-copy.sh"; atelier_lasting_copy "$0"'
   return promisify(execFile)('/bin/sh', ['-c', script, folder], { env }).then(

@@ -45,7 +45,6 @@ export class Chores {
   readonly #own = new Set<string>()
   readonly #delivered = new Set<string>()
   readonly #busy = new Set<string>()
-  #hasWarned = false
 
   constructor(deps: ChoresDeps) {
     this.#deps = deps
@@ -196,19 +195,9 @@ export class Chores {
   }
 
   async #deleteService({ record }: KnownJob): Promise<void> {
-    const { api, log } = this.#deps
+    const { api } = this.#deps
     if (!isSession(record) && record.details.exposedPorts === undefined) return
-    try {
-      await api.delete(api.path('api/v1', 'services', record.id))
-    } catch (error) {
-      // The role of release 0.1.0-early.2 lacks this right. Kubernetes then removes the Service with the Job.
-      if (!isRefusal(error, 403)) throw error
-      if (this.#hasWarned) return
-      this.#hasWarned = true
-      log.warn(
-        "Services of ended sessions stay. Add the verb delete for services to the Launcher's role",
-      )
-    }
+    await api.delete(api.path('api/v1', 'services', record.id))
   }
 
   async #removePods(known: KnownJob): Promise<void> {

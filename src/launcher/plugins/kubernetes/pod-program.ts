@@ -138,8 +138,7 @@ function placesOf(deps: ProgramDeps): (word: string) => string {
 function programsContainer({ config: { programs } }: ProgramDeps) {
   const script = [
     'cp "$1" "$3/node" && mkdir -p "$3/dist" && cp -r "$2/dist/src" "$3/dist/" && cp "$2/package.json" "$3/"',
-    // The image of release 0.3.0 has no runtime.
-    'if [ -d "$2/dist/runtime" ]; then cp -r "$2/dist/runtime" "$3/dist/"; fi',
+    'cp -r "$2/dist/runtime" "$3/dist/"',
   ].join(' && ')
   return {
     name: 'programs',

@@ -139,8 +139,6 @@ function enableControllers(parent: string, files: readonly LimitFile[]): void {
     writeFileSync(join(folder, 'cgroup.subtree_control'), change)
   // Only the root of all cgroups has no type, and may keep its processes.
   const type = readOr(join(own, 'cgroup.type'), '')
-  // Release 0.2.0 left the cgroup in this state, in which no cgroup below it can have processes.
-  if (type === 'domain threaded\n') handDown(own, '-cpu -pids')
   // With processes in the cgroup, the kernel refuses memory, but accepts cpu and pids and makes the cgroup threaded.
   if (type !== '') moveToLeaf(own)
   for (const folder of [own, parent]) handDown(folder, [...controllers].toSorted().join(' '))

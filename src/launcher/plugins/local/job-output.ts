@@ -83,8 +83,6 @@ export const TRUNCATED = '\n[… output truncated …]\n'
 
 /** The number of bytes per read. */
 const CHUNK = 65_536
-/** How many bytes before a position show whether the file still has the output that was there. */
-const KNOWN = 256
 
 /** Reads an output file from the beginning while it grows. It returns each byte once, in whole characters, and marks gaps. */
 export class OutputFollower {
@@ -93,8 +91,6 @@ export class OutputFollower {
   #decoder = new OutputDecoder()
   #position = 0
   #generation: number
-  /** The last bytes before the position. */
-  #cache: Buffer = Buffer.alloc(0)
 
   private constructor(output: OutputFile, file: FileHandle) {
     this.#output = output
@@ -118,22 +114,12 @@ export class OutputFollower {
       const { start, head, generation } = this.#output
       const isBeforeGap = this.#position < head && start > head
       const length = Math.min(CHUNK, (isBeforeGap ? Math.min(head, end) : end) - this.#position)
-      // Trimming may have freed what is before the start.
-      const reach = this.#position > head ? this.#position - start : this.#position
-      const known = this.#cache.subarray(Math.max(0, this.#cache.length - reach))
-      const from = this.#position - known.length
-      const bytes = await readAt(this.#file, from, known.length + Math.max(0, length))
+      const bytes = await readAt(this.#file, this.#position, Math.max(0, length))
       // Reads again if the file was trimmed at the same time.
       if (this.#output.start !== start || this.#output.generation !== generation) continue
-      // A job of release 0.1.0-early.2 writes to the file itself, and empties it with `> /dev/stderr`.
-      if (!bytes.subarray(0, known.length).equals(known)) {
-        this.#moveTo(0)
-        continue
-      }
-      if (bytes.length === known.length) return
-      this.#position = from + bytes.length
-      this.#cache = Buffer.from(bytes.subarray(-KNOWN))
-      const text = this.#decoder.write(bytes.subarray(known.length))
+      if (bytes.length === 0) return
+      this.#position += bytes.length
+      const text = this.#decoder.write(bytes)
       if (text !== '') yield text
     }
   }
@@ -149,7 +135,6 @@ export class OutputFollower {
 
   #moveTo(position: number): void {
     this.#position = position
-    this.#cache = Buffer.alloc(0)
     this.#decoder = new OutputDecoder()
   }
 

@@ -2,7 +2,6 @@ import t from 'tap'
 import type { ListedJob } from '../../../../src/launcher/plugins/kit/batch-system.ts'
 import { folderState } from '../../../../src/launcher/plugins/kit/batch/folder-state.ts'
 import {
-  batchRecord,
   isSameJob,
   LOST,
   newBatchRecord,
@@ -91,11 +90,6 @@ t.test('names in a folder that are not ids never reach a command', async (t) => 
   t.match(withoutId, { attempt: undefined, batchId: '8', host: 'n1.example', hasBegun: true })
   t.match(folderState([RUN]), { batchId: '7', host: 'n1.example', hasBegun: true })
   t.equal(folderState(['run---user=root.n1.1', 'permit-one', 'queued-one.1,2']).batchId, undefined)
-})
-
-t.test('a record of release 0.1.0-early.2 keeps its id', async (t) => {
-  const { batchId: slurmId, resubmissions: _, ...others } = JOB
-  t.strictSame(batchRecord.parse({ ...others, slurmId }), JOB)
 })
 
 t.test('a program that exits at its time limit does not count as finished', async (t) => {

@@ -30,12 +30,6 @@ t.test('version 2 enables no controller while its cgroup has processes', async (
   t.notOk(existsSync(join(place, 'cgroup.subtree_control')))
 })
 
-t.test('version 2 first disables the controllers of a threaded cgroup', async (t) => {
-  const place = t.testdir({ 'cgroup.type': 'domain threaded\n', 'cgroup.procs': '7\n' })
-  t.throws(() => unified(place).create('a', { ...NO_LIMITS, processes: 9 }))
-  t.equal(readFileSync(join(place, 'cgroup.subtree_control'), 'utf8'), '-cpu -pids')
-})
-
 t.test('version 2 gives a nice value to the cgroup, also without other limits', async (t) => {
   const place = t.testdir({})
   unified(place).create('a', { ...NO_LIMITS, nice: 19 })

@@ -74,23 +74,6 @@ t.test('if part of a file cannot be freed, trimming empties the file', async (t)
 })
 
 t.test(
-  'a message that a job of release 0.1.0-early.2 writes to /dev/stderr arrives, although it empties the file',
-  async (t) => {
-    const path = join(shortDirectory(t), 'stderr')
-    writeFileSync(path, 'a long first message\n')
-    const follower = await OutputFollower.open(new OutputFile(path))
-    t.teardown(() => follower.close())
-    t.equal(await readAll(follower), 'a long first message\n')
-    for (const text of ['broken\n', 'hidden\n', 'hidden\nand longer than before\n', 'short\n']) {
-      writeFileSync(path, text)
-      appendFileSync(path, 'more\n')
-      t.equal(await readAll(follower), `${text}more\n`)
-    }
-    t.equal(await readAll(follower), '')
-  },
-)
-
-t.test(
   'a follower returns complete characters, even if they are written byte by byte',
   async (t) => {
     const path = join(shortDirectory(t), 'stdout')

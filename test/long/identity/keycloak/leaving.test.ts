@@ -1,3 +1,4 @@
+import { execa } from 'execa'
 import type { Page } from 'playwright-core'
 import t, { type Test } from 'tap'
 import { ApiUser } from '../../../fixtures/api.ts'
@@ -225,6 +226,10 @@ t.test('by default, Atelier follows Keycloak while users are away', async (t) =>
       await warning.getByRole('button').click()
       await boss.page.getByRole('region', { name: 'Schedules' }).getByText('None.').waitFor()
       await newcomer.context().close()
+      const early = await site.visit(name)
+      await early.getByRole('alert').getByText('files of an earlier user').waitFor()
+      await early.context().close()
+      await execa('sh', ['-c', `find ~${name} -mindepth 1 -delete`])
       const successor = await site.enter(name)
       await successor.page.getByRole('heading', { name: 'Run a job on a schedule' }).waitFor()
       t.strictSame(await statusEverywhere(addresses, cookie), [401, 401])

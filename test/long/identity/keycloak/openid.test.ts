@@ -53,6 +53,8 @@ t.test('users sign in at Keycloak by OpenID Connect', async (t) => {
     await page.getByRole('alert').getByText('Only members of the group workbench').waitFor()
     await realm.join(eve, 'workbench')
     await page.getByRole('button', { name: 'Try again' }).click()
+    // With offline_access, Keycloak keeps no session for the browser.
+    await signInAtKeycloak(page, eve)
     await menu.waitFor()
   })
 })

@@ -4,7 +4,7 @@ import type { PersonalTable } from '../personal-table.ts'
 const variableNames = (variables: string) =>
   `jsonb_build_object('environment', array(select split_part(jsonb_object_keys(coalesce(${variables}, '{}')), ' ', 1)))`
 
-/** The statements select the user's jobs by state, because a node of release 0.4.0 may add one during the change. See change-owner.ts. */
+/** The statements leave jobs alone that have not ended, because those run as the earlier owner's account. */
 export const JOBS: PersonalTable = {
   columns: ['user_name', 'billed_to'],
   rename: (transaction, { name, to }) =>

@@ -28,7 +28,7 @@ const REMOVE_GUEST = `
   where user_name <> $1 and shared_apps @> jsonb_build_array(jsonb_build_object('users', jsonb_build_array($1::text)))
   returning 'session' as kind, id, version`
 
-/** The statements select the user's sessions by state, because a node of release 0.4.0 may add one during the change. See change-owner.ts. */
+/** The statements leave sessions alone that have not ended, because those run as the earlier owner's account. */
 export const SESSIONS: PersonalTable = {
   columns: ['user_name'],
   rename: async (transaction, { name, to }) => [

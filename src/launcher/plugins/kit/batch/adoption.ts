@@ -8,7 +8,7 @@ import { CANCELED, type FolderState } from './folder-state.ts'
 import { SilentFolder } from './folders.ts'
 import { fitsKey, parseUid } from './job-id.ts'
 import { type BatchDeps, searchId } from './deps.ts'
-import { type BatchRecord, LOST, recordFields } from './record.ts'
+import { type BatchRecord, LOST, batchRecord } from './record.ts'
 
 type AdoptionDeps = Pick<BatchDeps, 'system' | 'accounts' | 'folders' | 'log'> & {
   readonly commands: AccountCommands
@@ -44,7 +44,7 @@ async function ownerOf(deps: AdoptionDeps, id: string): Promise<Account | undefi
 }
 
 /** The description of a job in its folder. The user may have changed it, which only concerns jobs of this user. */
-const description = recordFields
+const description = batchRecord
   .pick({
     name: true,
     tags: true,
@@ -72,7 +72,7 @@ export function adoptedRecord(
   const described = parseDescription(state.description)
   // Nodes trust the key, so the description of another job must not pass for that of this one.
   const isOwnDescription = fitsKey(id, { user, tags: described.tags ?? [] })
-  return recordFields.parse({
+  return batchRecord.parse({
     name: '',
     tags: [],
     resourceProfile: 'custom',

@@ -12,7 +12,7 @@ export const LOST = '0'
 const moment = z.string().nullable().default(null)
 
 /** The fields of a record. They contain neither environment nor standard input, because these may contain secrets. */
-export const recordFields = jobRecord.extend({
+export const batchRecord = jobRecord.extend({
   /** The id in the batch system; null until the batch system has confirmed the submission. */
   batchId: z.string().nullable(),
   /** The attempt to submit the job. Only one attempt runs. */
@@ -45,14 +45,8 @@ export const recordFields = jobRecord.extend({
   stderr: z.string(),
 })
 
-/** The record of a job on disk. Releases 0.1.0-early.1 and 0.1.0-early.2 call its id `slurmId`. */
-export const batchRecord = z
-  .looseObject({ slurmId: z.string().nullish() })
-  .transform(({ slurmId, ...fields }): unknown => ({ batchId: slurmId, ...fields }))
-  .pipe(recordFields)
-
 /** The record of a job on disk. */
-export type BatchRecord = z.infer<typeof recordFields>
+export type BatchRecord = z.infer<typeof batchRecord>
 
 /** Returns the record of a new job. Throws a PluginError if its details are too large. */
 export function newBatchRecord(

@@ -252,9 +252,7 @@ function wasNeverSent(error: unknown): boolean {
 /** Reads the request in a job's folder. The user may have changed it, which only concerns jobs of this user. */
 function parseSubmission(text: string): SubmittedJob | undefined {
   try {
-    const request = submittedJob.parse(JSON.parse(text))
-    // Releases 0.1.0-early.1 and 0.1.0-early.2 store something else.
-    return request.user === '' ? undefined : request
+    return submittedJob.parse(JSON.parse(text))
   } catch {
     return undefined
   }

@@ -125,7 +125,7 @@ function hasEndedBefore(exitCode: number, folder: FolderState, listed: ListedJob
   const { status, interruption, endsAt = Number.NaN } = listed
   if (interruption === undefined || exitCode > 128) return false
   if (cause !== undefined) return cause === 'stop'
-  // The scripts of some plugins, and those of release 0.2.0, note no cause. A success must then precede the removal.
+  // The scripts of some plugins note no cause. A success must then precede the removal.
   return !(exitCode === 0 && status === 'Killed' && aliveAt >= endsAt)
 }
 
