@@ -5,6 +5,7 @@ import type { Log } from '../log.ts'
 import { tryJson } from '../system/fallbacks.ts'
 import type { Database } from './connect.ts'
 import { describeError } from './database-errors.ts'
+import { backoff } from '../system/backoff.ts'
 
 export const HINT_CHANNEL = 'atelier'
 
@@ -243,5 +244,5 @@ export class HintListener {
  * once.
  */
 function retryDelay(attempt: number): number {
-  return Math.min(100 * 2 ** attempt, 2000) * (0.5 + Math.random() / 2)
+  return backoff(attempt, 100, 2000) * (0.5 + Math.random() / 2)
 }

@@ -17,7 +17,7 @@ import { jobFinder, type SessionJobs } from './session-jobs.ts'
 import { SessionOrphans, type SessionOrphansDeps } from './take-back/session-orphans.ts'
 import type { SessionChanges, SessionStore } from './session-store.ts'
 import { isSaving, type Save, savingSentence, withReport } from './workspace-saves.ts'
-import type { Task } from '../system/task.ts'
+import type { HintedTask, Task } from '../system/task.ts'
 import { willResume } from './maintenance-stops.ts'
 import { afterServerFailure } from './server-failures.ts'
 import { toStartFailure, withFirstTry } from './start-failure.ts'
@@ -51,7 +51,7 @@ interface ReconciledJobs extends Pick<
  * Returns the name of the task that manages the sessions in a Launcher cluster; null is the default
  * one.
  */
-export function reconcilerOf(cluster: string | null): string {
+export function reconcilerOf(cluster: string | null): HintedTask {
   return cluster === null ? 'reconcile-sessions' : `reconcile-sessions-${cluster}`
 }
 

@@ -7,6 +7,7 @@ import { type Config, dataPaths } from '../config.ts'
 import type { Log } from '../log.ts'
 import { afterRunning } from '../system/running-time.ts'
 import { RELOAD_MESSAGE } from './messages.ts'
+import { backoff } from '../system/backoff.ts'
 
 const FIRST_BACKOFF_MS = 100
 const MAX_BACKOFF_MS = 5000
@@ -77,19 +78,19 @@ export class SupervisedProcess {
   }
 
   async #keepRunning(): Promise<void> {
-    let backoff = FIRST_BACKOFF_MS
+    let retries = 0
     const { signal } = this.#stopping
     while (!signal.aborted) {
       const start = Date.now()
       const how = await this.#runOnce()
       if (signal.aborted) return
-      if (Date.now() - start > STEADY_MS) backoff = FIRST_BACKOFF_MS
+      if (Date.now() - start > STEADY_MS) retries = 0
+      const wait = backoff(retries++, FIRST_BACKOFF_MS, MAX_BACKOFF_MS)
       this.#deps.log.warn(
-        { child: this.name, reason: how, again_in_ms: backoff },
+        { child: this.name, reason: how, again_in_ms: wait },
         'a process exited; restarting it',
       )
-      await delay(backoff, undefined, { signal }).catch(() => undefined)
-      backoff = Math.min(backoff * 2, MAX_BACKOFF_MS)
+      await delay(wait, undefined, { signal }).catch(() => undefined)
     }
   }
 

@@ -4,6 +4,24 @@ import type { Log } from '../log.ts'
 /** With hints about more subjects than this, one complete run is cheaper. */
 const MAX_SUBJECTS = 32
 
+/** The tasks that other code may ask to run early. The sessions of each external cluster have their own reconciler. */
+export type HintedTask =
+  | 'deliver-mail'
+  | 'deliver-webhooks'
+  | 'lose-nodes'
+  | 'note-usage'
+  | 'prune-audit'
+  | 'read-locations'
+  | 'reconcile-jobs'
+  | 'reconcile-sessions'
+  | `reconcile-sessions-${string}`
+  | 'reconcile-teams'
+  | 'renew-lease'
+  | 'run-schedules'
+  | 'store-audit'
+  | 'sync-images'
+  | 'tell-launcher'
+
 /**
  * A reconciler. It reads the current state itself, so it needs no input and can run at any time and
  * any number of times.
@@ -31,7 +49,7 @@ export interface TaskRecord {
  * Runs tasks on hints and by timer. A task never runs twice at the same time; a hint during a run
  * causes one more run.
  */
-export class TaskDriver {
+export class TaskDriver<Name extends string = string> {
   readonly #tasks = new Map<string, Running>()
   readonly #log: Log
   readonly #stopping = new AbortController()
@@ -55,11 +73,15 @@ export class TaskDriver {
 
   /** Runs every task now, and then regularly. */
   start(): void {
-    for (const name of this.#tasks.keys()) this.hint(name)
+    for (const name of this.#tasks.keys()) this.#request(name)
   }
 
   /** Runs this task as soon as possible, at least for `subject` if there is one. */
-  hint(name: string, subject?: string): void {
+  hint(name: Name, subject?: string): void {
+    this.#request(name, subject)
+  }
+
+  #request(name: string, subject?: string): void {
     const running = this.#tasks.get(name)
     if (running === undefined) throw new Error(`there is no task ${name}`)
     if (this.#stopping.signal.aborted) return
@@ -105,7 +127,10 @@ export class TaskDriver {
         if (!signal.aborted) this.#log.warn({ err: error, task: running.task.name }, 'task failed')
       }
       if (subjects !== undefined || signal.aborted) continue
-      running.timer = setTimeout(() => this.hint(running.task.name), running.task.period).unref()
+      running.timer = setTimeout(
+        () => this.#request(running.task.name),
+        running.task.period,
+      ).unref()
     }
     running.active = undefined
   }

@@ -22,6 +22,7 @@ import { rememberNext } from './sign-in/remembered-next.ts'
 import { SignInNews } from './sign-in/sign-in-news.ts'
 import { parseSignInReason, type SignInReason } from './sign-in/sign-in-reason.ts'
 import { SiteTheme } from './site/site-theme.tsx'
+import { backoff } from '../system/backoff.ts'
 
 const queries = new QueryClient({
   defaultOptions: {
@@ -30,8 +31,7 @@ const queries = new QueryClient({
       networkMode: 'always',
       retry: (count, error) =>
         isPendingError(error) || (count < 2 && !(error instanceof ApiError && error.status < 500)),
-      retryDelay: (count, error) =>
-        isPendingError(error) ? 1000 : Math.min(1000 * 2 ** count, 30_000),
+      retryDelay: (count, error) => (isPendingError(error) ? 1000 : backoff(count, 1000, 30_000)),
       refetchOnWindowFocus: false,
       staleTime: 1000,
     },

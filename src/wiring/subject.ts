@@ -1,6 +1,6 @@
 import type Router from '@koa/router'
 import type { Api } from '../api/api.ts'
-import type { Task, TaskDriver } from '../system/task.ts'
+import type { HintedTask, Task, TaskDriver } from '../system/task.ts'
 
 /** What one subject, such as jobs or team folders, adds to a node. Nothing is started. */
 export interface Subject {
@@ -14,7 +14,7 @@ export interface Subject {
 /** What subjects can do with the node that runs them. */
 export interface NodeControls {
   /** Runs a task soon. Call it only after all subjects are wired. */
-  readonly hint: TaskDriver['hint']
+  readonly hint: TaskDriver<HintedTask>['hint']
   /** Returns the statistics of all tasks. */
   readonly taskRecords: TaskDriver['records']
   /** Aborted when the node stops. */

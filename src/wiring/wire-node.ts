@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events'
 import { browserRedirects } from '../gateway/request-guard.ts'
-import { TaskDriver, type TaskRecord } from '../system/task.ts'
+import { type HintedTask, TaskDriver, type TaskRecord } from '../system/task.ts'
 import { controlPlane } from './control-plane.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 import { wireSubjects } from './wire-subjects.ts'
@@ -19,7 +19,7 @@ export function wireNode(opened: OpenedNode) {
     stopping: stopping.signal,
     exit: (error) => failed.abort(error),
   })
-  const tasks = new TaskDriver({
+  const tasks = new TaskDriver<HintedTask>({
     log,
     tasks: subjects.all.flatMap((subject) => subject.tasks ?? []),
   })

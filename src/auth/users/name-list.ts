@@ -5,6 +5,8 @@ import { LINUX_NAME, linuxName } from '../../system/accounts/linux-name.ts'
 /** The largest list of users, in bytes. */
 export const LIST_BYTES = 2 * 1024 * 1024
 
+const MAX_TITLE_ROWS = 20
+
 const USER_TITLE = /^((user|login|account)[\s_-]*(name|id)?s?|uid|net[\s_-]*id|sis login id)$/i
 const ADDRESS_TITLE = /^((e-?)?mail([\s_-]*(address(es)?|adresse))?|adresse de courriel)$/i
 /** Titles that say too little among several columns. */
@@ -46,7 +48,7 @@ export function readNameList(
   known: readonly KnownUser[],
   column?: string,
 ): ListedUsers {
-  const rows = rowsOf(file)
+  const rows = rowsOf(withoutTitleRows(textOf(file), known, column))
   const [first = ['']] = rows
   const index = columnOf(first, column)
   const title = first[index] ?? ''
@@ -161,13 +163,37 @@ function domainOf(address: string): string {
   return address.slice(address.lastIndexOf('@') + 1).toLowerCase()
 }
 
-/** Returns the rows that are not empty. Throws if a mistake could drop rows or shift their columns. */
-function rowsOf(file: Uint8Array): readonly (readonly string[])[] {
+function textOf(file: Uint8Array): string {
   if (file.length > LIST_BYTES) throw new Error('The list is larger than 2 MiB.')
   const text = decoded(file)
     .replaceAll(/\r\n?/g, '\n')
     .replace(/^sep=.\n/, '\n')
   if (text.includes('\0')) throw new Error('The list is not text. Save a spreadsheet as CSV.')
+  return text
+}
+
+/** Empties the lines above the header, such as the name of a course. It keeps them if one could be a row of the list. */
+function withoutTitleRows(text: string, known: readonly KnownUser[], column?: string): string {
+  const lines = text.split('\n')
+  const rows = lines
+    .slice(0, MAX_TITLE_ROWS + 1)
+    .map((line) =>
+      line.split(/[\t;,]/).map((cell) => cell.replaceAll('"', '').trim().toLowerCase()),
+    )
+  const isTitle = (cell: string) =>
+    USER_TITLE.test(cell) ||
+    ADDRESS_TITLE.test(cell) ||
+    (cell === column?.toLowerCase() && !/^\d+$/.test(cell))
+  const header = rows.findIndex((row) => row.some(isTitle))
+  const names = new Set(known.map(({ name }) => name.toLowerCase()))
+  const isData = (row: readonly string[]) =>
+    row.some((cell) => names.has(cell) || cell.includes('@'))
+  if (header < 1 || rows.slice(0, header).some(isData)) return text
+  return lines.fill('', 0, header).join('\n')
+}
+
+/** Returns the rows that are not empty. Throws if a mistake could drop rows or shift their columns. */
+function rowsOf(text: string): readonly (readonly string[])[] {
   const head = /^[^#\n].*/m.exec(text)?.[0].replaceAll(/"[^"]*"/g, '') ?? ''
   const delimiter = ['\t', ';'].find((each) => head.includes(each)) ?? ','
   const { data, errors } = Papa.parse<string[]>(text, { delimiter, comments: '#' })

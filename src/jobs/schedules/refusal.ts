@@ -2,6 +2,7 @@ import type { ErrorCode } from '../../errors.ts'
 import { GRACE_MS } from './next-tick.ts'
 import type { Schedule } from './schedule.ts'
 import { tickAfter } from './ticks.ts'
+import { backoff } from '../../system/backoff.ts'
 
 /** Maximum number of attempts per tick with the rule `once`, which takes about seven hours. */
 const MAX_ATTEMPTS = 16
@@ -34,7 +35,7 @@ export function afterRefusal(
   grace: number = GRACE_MS,
 ): RefusalStep {
   const { nextAt, missed, attempts } = schedule
-  const wait = Math.min(FIRST_WAIT_MS * 2 ** attempts, MAX_WAIT_MS)
+  const wait = backoff(attempts, FIRST_WAIT_MS, MAX_WAIT_MS)
   const late = now.getTime() + wait - (nextAt ?? now).getTime()
   const isMissed = late > grace
   const isOver = isMissed && (missed === 'skip' || attempts + 1 >= MAX_ATTEMPTS)

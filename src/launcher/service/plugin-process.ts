@@ -11,6 +11,7 @@ import { type OutputForm, startWithOutputForm } from './output-form.ts'
 import { PluginConnection, type PluginRequest } from './plugin-connection.ts'
 import { PLUGIN_ERROR, PluginError } from './plugin-error.ts'
 import { API_VERSION, type PluginReport, type PluginVersion, RESPONSES } from './protocol.ts'
+import { backoff } from '../../system/backoff.ts'
 
 /** The options of a plugin's process. Times are in ms. */
 export interface PluginProcessOptions {
@@ -221,7 +222,7 @@ async function killPlugin(running: RunningPlugin): Promise<void> {
  * s.
  */
 export function restartDelay(failures: number): number {
-  return Math.min(100 * 2 ** Math.min(failures, 20), 30_000)
+  return backoff(failures, 100, 30_000)
 }
 
 interface SpawnOptions {

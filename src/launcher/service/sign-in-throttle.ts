@@ -1,4 +1,5 @@
 import { AtelierError } from '../../errors.ts'
+import { backoff } from '../../system/backoff.ts'
 
 /** The number of failed attempts for an account without a delay. */
 const FREE_ATTEMPTS = 5
@@ -67,7 +68,7 @@ export class SignInThrottle {
 
 /** Returns the delay in ms after this many failed attempts. */
 function delayAfter(count: number): number {
-  return count < FREE_ATTEMPTS ? 0 : Math.min(FIRST_WAIT * 2 ** (count - FREE_ATTEMPTS), MAX_WAIT)
+  return count < FREE_ATTEMPTS ? 0 : backoff(count - FREE_ATTEMPTS, FIRST_WAIT, MAX_WAIT)
 }
 
 /** Ignores case, as many account directories do. */

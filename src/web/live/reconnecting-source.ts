@@ -1,4 +1,5 @@
 import { tryJson } from '../../system/fallbacks.ts'
+import { backoff } from '../../system/backoff.ts'
 
 /** The part of the browser's EventSource that is used here. */
 export interface Source {
@@ -21,7 +22,7 @@ export interface ReconnectingSourceOptions {
 
 /** Doubles the pause from 0.5 to 10 seconds, with up to a third of jitter; `random` is 0 to 1. */
 export function doublingPause(n: number, random: number): number {
-  return Math.min(500 * 2 ** (n - 1), 10_000) * (1 + random / 3)
+  return backoff(n - 1, 500, 10_000) * (1 + random / 3)
 }
 
 /** Receives server-sent events and always reconnects; EventSource itself gives up on any status but 200. */

@@ -6,10 +6,11 @@ import { PruneAudit } from '../../audit/prune-audit.ts'
 import { Spool } from '../../audit/spool.ts'
 import { dataPaths } from '../../config.ts'
 import { PostgresAuditStore } from '../../database/stores/audit/audit-store.ts'
+import type { HintedTask } from '../../system/task.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
 
 /** The audit log of a node. `hint` runs a task. */
-export function wireAudit(opened: OpenedNode, hint: (task: string) => void) {
+export function wireAudit(opened: OpenedNode, hint: (task: HintedTask) => void) {
   const { live, node, log, database, clusterKey } = opened
   const store = new PostgresAuditStore({ database })
   const spool = new Spool({ directory: dataPaths(live.config).audit, log })

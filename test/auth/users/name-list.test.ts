@@ -46,6 +46,13 @@ t.test('the header chooses the column, however many users another one has', asyn
   t.equal(summary, 'Read 4 rows of column "Login": 1 known, 1 unknown, 1 repeated, 1 empty.')
 })
 
+t.test('title rows above the header are skipped, unless they name a user', async (t) => {
+  for (const title of ['Statistics 101\n', 'Statistics, autumn term\n\n', 'Course;101\n;\n'])
+    t.strictSame(read(`${title}Name;Username\nAda L;ada`), [['ada'], []], title)
+  t.strictSame(read('Class list\nStudent,Tutor\nada,teacher', 'student'), [['ada'], []])
+  t.strictSame(read('ada\nmail\nbob'), [['ada', 'bob'], ['mail']])
+})
+
 t.test('a list that could mean other people is refused until the column is named', async (t) => {
   for (const file of [
     'Student,Tutor\nada,teacher',

@@ -8,5 +8,6 @@ make_r_library() {
   for library; do
     if [ -d "$library/${version%.*}" ]; then return 0; fi
   done
-  nice -n 19 R --vanilla --slave -e 'dir.create(strsplit(Sys.getenv("R_LIBS_USER"), ":")[[1]][1], recursive = TRUE)'
+  # R leaves its temporary folder behind if the session is stopped meanwhile.
+  TMPDIR=${ATELIER_DIRECTORY:-${TMPDIR:-/tmp}} nice -n 19 R --vanilla --slave -e 'dir.create(strsplit(Sys.getenv("R_LIBS_USER"), ":")[[1]][1], recursive = TRUE)'
 }

@@ -12,6 +12,7 @@ import { type Chore, nextChore } from './next-chore.ts'
 import { apiPod } from './objects.ts'
 import { isSession } from './pod-program.ts'
 import { isConflict, type Submission } from './submission.ts'
+import { backoff } from '../../../system/backoff.ts'
 
 /** How long the Launcher that submitted a job has to do its chores, before others do them, in ms. */
 const CHORES_OF_OTHERS = 5_000
@@ -85,8 +86,8 @@ export class Chores {
           if (isConflict(error)) continue
           log.debug({ err: error, job: id }, 'Cannot update a job in Kubernetes')
           // A lost node may never send a log. All other chores only need the API.
-          const factor = next.chore === 'close' ? 2 ** failures++ : 1
-          await delay(Math.min(CHORES_OF_OTHERS * factor, MAX_PAUSE), undefined, { signal })
+          const retries = next.chore === 'close' ? failures++ : 0
+          await delay(backoff(retries, CHORES_OF_OTHERS, MAX_PAUSE), undefined, { signal })
         }
       }
     } catch {

@@ -3,6 +3,7 @@ import type { z } from 'zod'
 import type { Log } from '../../../log.ts'
 import { ApiRefusal, type KubernetesApi, NoResponse } from './api.ts'
 import { apiStatus, pageSchema, watchLine } from './objects.ts'
+import { backoff } from '../../../system/backoff.ts'
 
 /** The shortest time between two watches, in ms, even if Kubernetes ends them at once. */
 const PAUSE = 1_000
@@ -68,7 +69,7 @@ export class Watched<S extends ObjectSchema> {
         version = undefined
         if (!signal.aborted) this.#failed(error)
       }
-      const pause = Math.min(PAUSE * 2 ** Math.max(0, this.#failures - 1), MAX_PAUSE)
+      const pause = backoff(this.#failures - 1, PAUSE, MAX_PAUSE)
       const rest = pause - (performance.now() - began)
       if (rest > 0) await delay(rest, undefined, { signal }).catch(() => {})
     }

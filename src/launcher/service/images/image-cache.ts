@@ -13,6 +13,7 @@ import {
   type WantedImage,
 } from './image-protocol.ts'
 import type { ImageTools } from './image-tools.ts'
+import { backoff } from '../../../system/backoff.ts'
 
 /** The wait after a failed download in ms. It doubles up to the second value. */
 const FIRST_RETRY_MS = 15_000
@@ -118,7 +119,7 @@ export class ImageCache implements ServerImages {
     } catch (error) {
       if (abort.signal.aborted) return
       const count = (this.#failures.get(requestKey(image))?.count ?? 0) + 1
-      const retryAt = this.#now() + Math.min(FIRST_RETRY_MS * 2 ** (count - 1), MAX_RETRY_MS)
+      const retryAt = this.#now() + backoff(count - 1, FIRST_RETRY_MS, MAX_RETRY_MS)
       const problem = withFullDisk(errorMessage(error), directory)
       this.#failures.set(requestKey(image), { problem, count, retryAt })
       log.warn({ source, digest, problem }, 'Cannot fetch an image')

@@ -1,6 +1,7 @@
 import type { UploadPart } from '../../../files/protocol.ts'
 import { ApiError, type Api } from '../../api/api.ts'
 import { sendPart, type SentPart } from './send-part.ts'
+import { backoff } from '../../../system/backoff.ts'
 
 /** A file to upload: its name may begin with folders. */
 export interface NewFile {
@@ -171,7 +172,7 @@ export class UploadQueue {
         offset = null
         failures += 1
         if (isPassing) this.#change(item, { state: 'reconnecting' })
-        await pause(Math.min(MAX_PAUSE_MS, 500 * 2 ** failures))
+        await pause(backoff(failures, 500, MAX_PAUSE_MS))
       }
     }
   }
