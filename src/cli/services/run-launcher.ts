@@ -23,6 +23,7 @@ import { readTcpTables } from '../../launcher/plugins/kit/processes.ts'
 import { readListeners } from '../../launcher/plugins/kit/served-ports.ts'
 import { ImageCache } from '../../launcher/service/images/image-cache.ts'
 import { ImageTools } from '../../launcher/service/images/image-tools.ts'
+import { restoreNullDevice } from '../../launcher/service/images/restore-null-device.ts'
 import { FirewallTable } from '../../launcher/service/private-ports/firewall-table.ts'
 import { LauncherService } from '../../launcher/service/service.ts'
 import { SignIn } from '../../launcher/service/sign-in.ts'
@@ -55,6 +56,7 @@ export async function runLauncher(context: CliContext, run: LauncherRun): Promis
   const { live, log, signal, unitCgroupFile } = run
   const { config } = live
   const { launcherKey, launcherSocket } = dataPaths(config)
+  if (context.account.root) restoreNullDevice(log)
   const node = context.account.root ? await nodeAccount(config) : undefined
   if (node !== undefined && run.makeNodeFiles) makeFor(node, config, log)
   const host = await pluginHost(context, { config, serverUser: node?.name, unitCgroupFile })

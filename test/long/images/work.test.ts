@@ -1,7 +1,8 @@
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import t from 'tap'
+import { SERVER_PATHS } from '../../../src/launcher/plugins/local/images/runtime-config.ts'
 import type { SessionResponse } from '../../fixtures/api.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
 import { BUILT_PROGRAM, startTestCluster } from '../../fixtures/cluster.ts'
@@ -49,6 +50,16 @@ const [server, image] = [new Workbench(place), new ImageWorkbench(place)]
 const { user } = place
 const asUser = (command: string) =>
   execa('runuser', ['-u', account.name, '--', 'sh', '-ec', `cd; ${command}`])
+
+/** Lists the owners and modes of the server's devices, and of the other paths that each image shows. */
+async function listServerPaths(): Promise<readonly string[]> {
+  const format = ['-printf', '%p %U %G %m\\n']
+  const paths = SERVER_PATHS.filter((path) => existsSync(path))
+  const devices = await execa('find', ['/dev', '-mindepth', '1', '-maxdepth', '1', ...format])
+  const others = await execa('find', [...paths, '/', home, '-maxdepth', '0', ...format])
+  return [devices, others].flatMap(({ stdout }) => stdout.split('\n'))
+}
+const pathsBefore = await listServerPaths()
 
 image.write('.bash_profile', PROFILE)
 for (const [title, run] of Object.entries(CASES)) await t.test(title, (t) => run(t, image))
@@ -229,3 +240,10 @@ await t.test(
     t.equal(await again.run('import decimal, xml.dom.minidom; print(kept)'), '/opt/conda\n')
   },
 )
+
+await t.test('the paths of the server have the same owners and modes as before', async (t) => {
+  const now = new Map((await listServerPaths()).map((line) => [line.split(' ')[0], line]))
+  // Other tests create and remove loop devices.
+  const changed = pathsBefore.filter((line) => (now.get(line.split(' ')[0]) ?? line) !== line)
+  t.strictSame(changed, [])
+})

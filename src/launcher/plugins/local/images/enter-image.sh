@@ -36,6 +36,15 @@ LC_ALL=C awk -v quote="'" 'BEGIN {
 }' >image/variables
 # The runtime would set its own umask.
 echo "umask $(umask)" >>image/variables
+
+# crun before 1.24 gives its standard streams to the account, so a device such as /dev/null would get another owner. The two
+# outputs are the job's own pipes or files.
+if [ -c /proc/self/fd/0 ]; then
+  : >image/input
+  exec <image/input
+  rm image/input
+  echo 'exec </dev/null' >>image/variables
+fi
 exec 4<image/variables
 rm image/variables
 
