@@ -59,6 +59,8 @@ export async function startCluster(
     // A PAM session would cost more than all the rest of a start. Ended jobs expire early, for the last measurement.
     launcher: {
       pam_sessions: false,
+      // Leaves the firewall of this machine alone.
+      private_ports: 'apps',
       clusters: { Local: { type: 'local', job_expiry_hours: 0 } },
     },
     ides: { directory: ides.directory, install: false, keep_notebook_output: false },

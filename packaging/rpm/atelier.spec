@@ -20,8 +20,8 @@ Requires: diffutils, findutils, glibc >= 2.28, gzip, libstdc++, pam, tar, util-l
 Requires: systemd >= 249
 Requires(post,preun,postun): systemd
 # Perl keeps the order of the two outputs of a job.
-Recommends: ca-certificates, iproute, perl-interpreter
-Suggests: nftables, nginx, openssh-server, postgresql-server, python3.12
+Recommends: ca-certificates, iproute, nftables, perl-interpreter
+Suggests: nginx, openssh-server, postgresql-server, python3.12
 
 %description
 Runs sessions and batch jobs of many users on one server or on a cluster of

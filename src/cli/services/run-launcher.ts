@@ -2,12 +2,11 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { dirname, join } from 'node:path'
 import { geteuid, pid } from 'node:process'
-import { type Account, findAccount } from '../../system/accounts/accounts.ts'
+import type { Account } from '../../system/accounts/accounts.ts'
 import { type Config, dataPaths } from '../../config.ts'
 import type { LiveConfig } from '../../config/live-config.ts'
 import {
   launcherClusters,
-  closedCluster,
   clustersOfType,
   type PluginHost,
   positConfFile,
@@ -19,8 +18,6 @@ import { accountTools } from '../../launcher/service/accounts/account-tools.ts'
 import { Ledger } from '../../launcher/service/accounts/ledger.ts'
 import { LocalAccounts } from '../../launcher/service/accounts/local-accounts.ts'
 import { idRange } from '../../system/accounts/id-range.ts'
-import { readTcpTables } from '../../launcher/plugins/kit/processes.ts'
-import { readListeners } from '../../launcher/plugins/kit/served-ports.ts'
 import { ImageCache } from '../../launcher/service/images/image-cache.ts'
 import { ImageTools } from '../../launcher/service/images/image-tools.ts'
 import { restoreNullDevice } from '../../launcher/service/images/restore-null-device.ts'
@@ -39,6 +36,7 @@ import { systemdLink } from '../../system/systemd-link.ts'
 import type { CliContext } from '../context.ts'
 import { ended } from '../ended.ts'
 import { loginFlags, pamProgram } from '../plugins/login-flags.ts'
+import { privatePortsOptions } from './private-ports-options.ts'
 
 export interface LauncherRun {
   readonly live: LiveConfig
@@ -60,6 +58,8 @@ export async function runLauncher(context: CliContext, run: LauncherRun): Promis
   const node = context.account.root ? await nodeAccount(config) : undefined
   if (node !== undefined && run.makeNodeFiles) makeFor(node, config, log)
   const host = await pluginHost(context, { config, serverUser: node?.name, unitCgroupFile })
+  const table = new FirewallTable({ file: join(dirname(launcherSocket), 'private-ports.nft'), log })
+  const privatePorts = await privatePortsOptions(context, { live, log, table, nodeUid: node?.uid })
   writePositConf(host)
   const signIn = new SignIn({
     service: config.launcher.pam_service,
@@ -76,14 +76,7 @@ export async function runLauncher(context: CliContext, run: LauncherRun): Promis
     instanceId: config.node.name ?? hostname(),
     log,
     clusters: launcherClusters(host),
-    privatePorts: {
-      scope: () => live.config.launcher.private_ports,
-      clusters: clustersOfType(config, 'local').concat(closedCluster(config) ?? []),
-      trusted: [0, node?.uid ?? 0],
-      table: new FirewallTable({ file: join(dirname(launcherSocket), 'private-ports.nft'), log }),
-      uidOf: async (user) => (await findAccount(user))?.uid,
-      listeningPorts: () => readListeners(readTcpTables).map(({ port }) => port),
-    },
+    privatePorts,
     signIn,
     accountProgram: new AccountProgram({ path: () => live.config.launcher.account_program, log }),
     accounts: context.account.root ? localAccounts(config) : undefined,

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { launcherClustersTable } from './launcher-clusters-table.ts'
 import { SERVICE_NAME } from '../../system/pam/service-files.ts'
-import { KEY_FACTS, optionalPath } from '../key-facts.ts'
+import { accountName, KEY_FACTS, optionalPath } from '../key-facts.ts'
 
 const octalMask = z.string().regex(/^0?[0-7]{3}$/)
 
@@ -53,9 +53,17 @@ export const launcherTable = z
       example: '0027',
       right: 'three octal digits, such as "027"',
     }),
-    private_ports: z.enum(['none', 'apps', 'all']).default('apps').register(KEY_FACTS, {
+    private_ports: z.enum(['none', 'apps', 'all']).optional().register(KEY_FACTS, {
       description:
         "Which TCP ports of this server are closed to other accounts, which needs root and nftables. apps: $ATELIER_PORT of the site's apps. all: also every port of an account with a session or job, and nothing starts without this protection.",
+      otherwise: '"all" if each user has their own account, else "apps"',
+      example: 'all',
+      reloadable: true,
+    }),
+    trusted_accounts: z.array(accountName).default([]).register(KEY_FACTS, {
+      description:
+        "The accounts of services on this server that may connect to private ports. Root, the node's account and the accounts in slurm.conf always may.",
+      right: 'a list of accounts, such as ["prometheus"]',
       reloadable: true,
     }),
     assign_gpus: z.boolean().default(false).register(KEY_FACTS, {

@@ -1,3 +1,4 @@
+import { portScope } from '../../config/port-scope.ts'
 import { NODE_PORT } from '../paths.ts'
 import { hasBegun, run, type Step, type StepContext } from '../step.ts'
 
@@ -23,7 +24,7 @@ export function servicesStep(context: StepContext): Step {
           isFirstStart &&
             config.server.port !== NODE_PORT &&
             `Setup needs the default of server.port. Change the port afterwards.`,
-          config.launcher.private_ports === 'all' &&
+          portScope(config) === 'all' &&
             (BigInt(`0x${capabilities}`) & CAP_NET_ADMIN) === 0n &&
             'Private ports need the capability NET_ADMIN. Give it to this container. To do without them, set launcher.private_ports = "apps" in a file, and add --settings FILE.',
         ],

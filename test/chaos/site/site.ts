@@ -106,6 +106,7 @@ async function sharedSettings(
   await writeFile(keyFile, randomBytes(32).toString('base64'), { mode: 0o600 })
   return {
     ...settings,
+    launcher: { private_ports: 'apps', ...settings['launcher'] },
     cluster: { enabled: true, key_file: keyFile, ...settings['cluster'] },
     auth: {
       method: 'proxied',

@@ -24,7 +24,8 @@ function hostWith(scope: 'none' | 'apps' | 'all') {
     new PrivatePorts({
       scope: () => scope,
       clusters: ['Local'],
-      trusted: [0, 999],
+      isRequired: () => scope === 'all',
+      trusted: async () => [0, 999],
       table: { check, set: (chains) => check().then(() => void (host.chains = chains)) },
       uidOf: async (user) => (user === 'ada' ? 1001 : 1002),
       listeningPorts: () => Array.from({ length: 65_534 }, (_, port) => port),

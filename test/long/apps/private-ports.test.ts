@@ -6,6 +6,8 @@ import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { stringify } from 'smol-toml'
 import t, { type Test } from 'tap'
+import { FirewallTable } from '../../../src/launcher/service/private-ports/firewall-table.ts'
+import { chainsFor } from '../../../src/launcher/service/private-ports/rules.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
 import { TestCli } from '../../fixtures/cli.ts'
@@ -13,6 +15,7 @@ import { startConfigurable } from '../../fixtures/configurable-atelier.ts'
 import { makeAccount } from '../../fixtures/identity/accounts.ts'
 import { commandOn, network } from '../../fixtures/network/network.ts'
 import { echoOf, placeEchoApp } from '../../fixtures/sessions/apps.ts'
+import { silent } from '../../fixtures/silent-log.ts'
 import { until } from '../../fixtures/until.ts'
 
 if (Object.keys(networkInterfaces()).join() !== 'lo')
@@ -41,6 +44,19 @@ async function listenAs(t: Test, uid: number, port = '0'): Promise<string> {
   t.teardown(() => void server.kill())
   return String(await once(server.stdout, 'data')).trim()
 }
+
+t.test('two Launchers on one host close only the ports of their own users', async (t) => {
+  const folder = await dataDirectory(t)
+  const [ada, ben, service] = [47_001, 47_002, 47_003]
+  for (const owner of [ada, ben]) {
+    const table = new FirewallTable({ file: join(folder, `${owner}.nft`), log: silent })
+    await table.set(chainsFor({ ports: new Map(), owners: [owner], trusted: [0, service] }))
+    t.teardown(() => table.set(''))
+  }
+  const [ofAda, ofBen] = [await listenAs(t, ada), await listenAs(t, ben)]
+  t.strictSame([reach(ada, ofAda), reach(ben, ofBen), reach(service, ofAda)], [OPEN, OPEN, OPEN])
+  t.strictSame([reach(ben, ofAda), reach(ada, ofBen)], [CLOSED, CLOSED])
+})
 
 t.test('private ports', async (t) => {
   nft(SITE)

@@ -49,7 +49,6 @@ const site = await installation(t, {
     '/srv/atelier': storage,
     [FOLDER]: dirname(await builtPackage(await dataDirectory(t))),
   },
-  managesNetwork: true,
 })
 const [first, second, spare] = [site.server('node-1'), site.server('node-2'), site.server('spare')]
 const realm = await openUniversity(t, [first, second, spare])

@@ -58,17 +58,12 @@ await runAs(ada, [
   join(ada.home, '.jupyter'),
   step('PersonaManager'),
 ])
-const {
-  launcher,
-  ides,
-  limits = {},
-} = parse(step('[ides]')) as Record<string, Record<string, unknown>>
+const { ides, limits = {} } = parse(step('[ides]')) as Record<string, Record<string, unknown>>
 const cluster = await startTestCluster(t, {
   nodes: 1,
   settings: {
     auth: { method: 'pam' },
     launcher: {
-      ...launcher,
       pam_service: makePamService(t, ...BY_PASSWORD, 'session required pam_unix.so'),
     },
     ides: { ...ides, directory: join(TEST_CACHE, 'ides-with-ai') },

@@ -31,7 +31,7 @@ if (!host) throw new Error('the network has no host')
 const debian = await debianHost(t, {
   name: 'server',
   host,
-  installed: ['lintian', 'needrestart', 'postgresql'],
+  installed: ['lintian', 'needrestart', 'nftables', 'postgresql'],
   shown: { [place]: place },
 })
 
@@ -78,6 +78,7 @@ t.test('the configured installation runs sessions', async (t) => {
   await inside(`cat >> /etc/atelier/atelier.toml <<'EOF'
 database.url_file = "/etc/atelier/database-url"
 auth.method = "pam"
+launcher.private_ports = "apps"
 ides.directory = "${ides}"
 EOF`)
   await inside(`systemctl enable --now ${UNITS}`)

@@ -19,7 +19,7 @@ const { environment } = await registries(t, own)
 const debian = await debianHost(t, {
   name: 'server',
   host,
-  atHand: ['python3', 'python3-venv'],
+  atHand: ['nftables', 'python3', 'python3-venv'],
   shown: { [join('/srv', basename(file))]: file, ...REGISTRY_FILES },
 })
 

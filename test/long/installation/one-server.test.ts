@@ -11,7 +11,6 @@ const site = await installation(t, {
   site: { server: 'server', certificate: '/etc/ssl/certs/atelier.pem' },
   packages: { [FOLDER]: await builtPackage(await dataDirectory(t)) },
   transcript: 'installation-one-server.txt',
-  managesNetwork: true,
 })
 
 t.test('the steps by hand lead to a server without doctor findings', async () => {

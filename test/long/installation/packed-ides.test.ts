@@ -33,7 +33,7 @@ const server = await debianHost(t, {
   name: 'offline',
   host,
   installed: ['python3', 'r-base-core'],
-  atHand: ['curl', 'nginx-light', 'openssl', 'postgresql'],
+  atHand: ['curl', 'nftables', 'nginx-light', 'openssl', 'postgresql'],
   shown: { [join('/srv', basename(deb))]: deb, [FILE]: packed },
 })
 

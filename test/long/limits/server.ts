@@ -48,6 +48,7 @@ export async function debian13(
 server.port = 80
 database.url = "postgres:///atelier?host=/run/postgresql"
 auth.method = "pam"
+launcher.private_ports = "apps"
 ${options.settings}`,
   )
   const signIn = (name: string) =>

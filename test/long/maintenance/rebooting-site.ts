@@ -34,7 +34,7 @@ export async function rebootingSite(t: Test) {
     site: { server: 'node-1', certificate: CERTIFICATE },
     packages: { [FOLDER]: await builtPackage(await dataDirectory(t)) },
     transcript: 'maintenance.txt',
-    atHand: ['openssh-server', 'postgresql'],
+    atHand: ['nftables', 'openssh-server', 'postgresql'],
     shared: { '/home': homes },
   })
   const on = (name: string, command: string, input?: string) =>

@@ -32,6 +32,8 @@ await chmod(signs, 0o777)
 
 const keys = {
   'auth.method': 'pam',
+  // The guest's kernel has no nftables.
+  'launcher.private_ports': 'apps',
   'launcher.pam_service': makePamService(t, ...BY_PASSWORD),
   // Each PAM session starts one more Node, which takes seconds here.
   'launcher.pam_sessions': false,

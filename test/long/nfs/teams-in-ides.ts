@@ -22,6 +22,8 @@ mkdirSync(join(exported, 'teams'))
 chownSync(join(exported, 'teams'), keeper.uid, keeper.gid)
 const atelier = await startTestAtelier(t, [
   'auth.method="pam"',
+  // The guest's kernel has no nftables.
+  'launcher.private_ports="apps"',
   `launcher.pam_service="${makePamService(t, ...BY_PASSWORD)}"`,
   // Each PAM session starts one more Node, which takes seconds here.
   'launcher.pam_sessions=false',

@@ -33,7 +33,6 @@ const site = await installation(t, {
   transcript: 'setup-three-nodes.txt',
   atHand: PACKAGES,
   shared: { '/home': homes },
-  managesNetwork: true,
 })
 const [first, second, third] = [site.server('node-1'), site.server('node-2'), site.server('node-3')]
 const [onFirst, onSecond] = [strictRun(first), strictRun(second)]

@@ -35,7 +35,6 @@ const site = await installation(t, {
   },
   transcript: 'rpm-setup.txt',
   atHand: PACKAGES,
-  managesNetwork: true,
 })
 const inside = strictRun(site.server('server'))
 

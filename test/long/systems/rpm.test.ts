@@ -79,6 +79,7 @@ cat >> /etc/atelier/atelier.toml <<END
 server.host = "0.0.0.0"
 database.url_file = "/etc/atelier/database-url"
 auth.method = "pam"
+launcher.private_ports = "apps"
 END
 mkdir /etc/systemd/system/atelier.socket.d
 printf '[Socket]\\nListenStream=\\nListenStream=0.0.0.0:8787\\n' > /etc/systemd/system/atelier.socket.d/port.conf

@@ -13,15 +13,20 @@ const APP_PORTS = Array.from({ length: 4536 }, (_, at) => 61_000 + at)
 const PORT_TAG = 'private-port:'
 /** A plugin that has not answered a submission may still start the job within this time, in ms. */
 const LATE_START_MS = 300_000
+const TRUSTED_CACHE_MS = 10_000
 
+type Scope = 'none' | 'apps' | 'all'
 type Claim = Pick<Job, 'user' | 'tags'>
 
 export interface PrivatePortsOptions {
-  /** The value of `launcher.private_ports`. */
-  readonly scope: () => 'none' | 'apps' | 'all'
+  /** The value of `launcher.private_ports`, or its default. */
+  readonly scope: () => Scope
+  /** Returns whether this cluster refuses a job whose ports stay open. */
+  readonly isRequired: (cluster: string) => boolean
   /** The Launcher clusters that run their jobs on this host. */
   readonly clusters: readonly string[]
-  readonly trusted: readonly number[]
+  /** Returns the uids that may connect to every port. */
+  readonly trusted: () => Promise<readonly number[]>
   readonly table: Pick<FirewallTable, 'set' | 'check'>
   readonly uidOf: (user: string) => Promise<number | undefined>
   readonly listeningPorts: () => readonly number[]
@@ -43,6 +48,7 @@ export class PrivatePorts implements Task {
   readonly #uids = new Map<string, number | undefined>()
   /** Undefined until the plugins have listed their jobs. */
   #chains: string | undefined
+  #trusted: { readonly uids: readonly number[]; readonly at: number } | undefined
 
   constructor(deps: PrivatePortsDeps) {
     this.#deps = deps
@@ -59,7 +65,7 @@ export class PrivatePorts implements Task {
     })
   }
 
-  /** Protects the ports of a job, and then starts it. If that is impossible, only the scope `all` refuses the job. */
+  /** Protects the ports of a job, and then starts it. If that is impossible, `isRequired` decides whether the job starts. */
   async submit<T>(
     cluster: string,
     spec: JobSpec,
@@ -68,7 +74,7 @@ export class PrivatePorts implements Task {
     const scope = this.#deps.clusters.includes(cluster) ? this.#deps.scope() : 'none'
     if (scope === 'none' || (scope === 'apps' && !wantsPort(spec))) return start(spec)
     this.#uids.set(spec.user, (await this.#deps.uidOf(spec.user)) ?? this.#uids.get(spec.user))
-    const claimed = await this.#changes.take(() => this.#claim(spec))
+    const claimed = await this.#changes.take(() => this.#claim(cluster, spec))
     try {
       const job = await start(claimed)
       this.#starting.delete(claimed)
@@ -81,12 +87,10 @@ export class PrivatePorts implements Task {
 
   /** Returns why this host cannot protect ports, or null. */
   async problem(): Promise<string | null> {
-    const { scope, table, trusted } = this.#deps
-    const sample = { ports: new Map([[1, 1]]), owners: scope() === 'all' ? [1] : [], trusted }
-    return table.check(chainsFor(sample)).then(() => null, errorMessage)
+    return findPortsProblem(this.#deps.table, this.#deps.scope())
   }
 
-  async #claim(spec: JobSpec): Promise<JobSpec> {
+  async #claim(cluster: string, spec: JobSpec): Promise<JobSpec> {
     const others = await this.#claims()
     try {
       const claimed = wantsPort(spec) ? withPort(spec, this.#freePort(others)) : spec
@@ -95,8 +99,8 @@ export class PrivatePorts implements Task {
       return claimed
     } catch (error) {
       this.#deps.log.warn({ err: error }, 'Cannot close the ports of a job to other accounts')
-      if (this.#deps.scope() !== 'all') return spec
-      const text = `This server cannot close your ports to other accounts, as launcher.private_ports demands. ${errorMessage(error)} Please tell an administrator.`
+      if (!this.#deps.isRequired(cluster)) return spec
+      const text = `This server cannot close your ports to other accounts, as launcher.private_ports demands. ${errorMessage(error)} Please tell an administrator, who sees the choices with: atelier doctor --only private-ports`
       throw invalidRequest(text)
     }
   }
@@ -116,7 +120,8 @@ export class PrivatePorts implements Task {
   }
 
   async #protect(claims: readonly Claim[]): Promise<void> {
-    const { scope, table, trusted } = this.#deps
+    const { scope, table } = this.#deps
+    const trusted = await this.#trustedUids()
     // The port of a deleted account is left to root.
     const ports = claims.flatMap((claim) =>
       portsOf(claim).map((port) => [port, this.#uids.get(claim.user) ?? 0] as const),
@@ -128,6 +133,14 @@ export class PrivatePorts implements Task {
     this.#chains = scope() === 'none' ? undefined : chains
   }
 
+  /** Cached, because each lookup starts a process. */
+  async #trustedUids(): Promise<readonly number[]> {
+    const now = performance.now()
+    if (this.#trusted === undefined || now - this.#trusted.at > TRUSTED_CACHE_MS)
+      this.#trusted = { uids: await this.#deps.trusted(), at: now }
+    return this.#trusted.uids
+  }
+
   #freePort(claims: readonly Claim[]): number {
     const taken = new Set([...claims.flatMap(portsOf), ...this.#deps.listeningPorts()])
     const free = APP_PORTS.filter((port) => !taken.has(port))
@@ -135,6 +148,15 @@ export class PrivatePorts implements Task {
     if (port === undefined) throw new Error(`All ports from ${APP_PORTS[0]} are in use.`)
     return port
   }
+}
+
+/** Returns why the kernel or the server cannot protect the ports of this scope, or null. Changes nothing. */
+export async function findPortsProblem(
+  table: Pick<FirewallTable, 'check'>,
+  scope: Scope,
+): Promise<string | null> {
+  const sample = { ports: new Map([[1, 1]]), owners: scope === 'all' ? [1] : [], trusted: [0] }
+  return table.check(chainsFor(sample)).then(() => null, errorMessage)
 }
 
 function wantsPort({ environment }: JobSpec): boolean {

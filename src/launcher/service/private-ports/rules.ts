@@ -4,12 +4,14 @@ export interface Protected {
   readonly ports: ReadonlyMap<number, number>
   /** The accounts of which all ports are private. */
   readonly owners: readonly number[]
-  /** The accounts that may connect to every port: root, and that of the node. */
+  /** The accounts that may connect to every port: root, that of the node, and those of some services. */
   readonly trusted: readonly number[]
 }
 
 /** The mark of the connections of trusted accounts. It is no uid, and not 0, which unmarked connections have. */
 const TRUSTED = '0xffffffff'
+/** The listeners of the kernel, such as its NFS server, show no account. */
+const SERVICE_PORTS = '{ 1-1023, 2049 }'
 const REQUEST = 'tcp flags & (syn | ack) == syn'
 const REPLY = 'tcp flags & (syn | ack) == syn | ack'
 const REFUSE = 'reject with tcp reset'
@@ -43,21 +45,27 @@ function forApps({ ports, trusted }: Protected): string {
  * names a port, which protects a port from its first moment.
  */
 function forOwners({ owners, trusted }: Protected): string {
-  return chain('owners', 'output', [
-    'oif != lo accept',
-    `${REQUEST} ct mark set 0`,
-    `${REQUEST} ct mark set meta skuid map ${setOf(owners.map((uid) => `${uid} : ${uid}`))}`,
-    `${REQUEST} meta skuid ${setOf(trusted)} ct mark set ${TRUSTED}`,
-    `${REPLY} ct mark ${TRUSTED} accept`,
-    `${REPLY} meta skuid . ct mark ${setOf(owners.map((uid) => `${uid} . ${uid}`))} accept`,
-    `${REPLY} meta skuid != ${setOf(owners)} accept`,
-    // This includes the SYN cookies of an overloaded listener, which show no account. Their callers retry.
-    `${REPLY} ${REFUSE}`,
-  ])
+  // Runs before the owners' chains of all tables, so that two Launchers on one host do not clear each other's marks.
+  const clear = chain('clear_marks', 'output', [`oif lo ${REQUEST} ct mark set 0`], -1)
+  return (
+    clear +
+    chain('owners', 'output', [
+      'oif != lo accept',
+      `${REQUEST} ct mark set meta skuid map ${setOf(owners.map((uid) => `${uid} : ${uid}`))}`,
+      `${REQUEST} meta skuid ${setOf(trusted)} ct mark set ${TRUSTED}`,
+      `${REPLY} ct mark ${TRUSTED} accept`,
+      `${REPLY} meta skuid . ct mark ${setOf(owners.map((uid) => `${uid} . ${uid}`))} accept`,
+      `${REPLY} meta skuid != ${setOf(owners)} accept`,
+      `${REPLY} meta skuid ${setOf(owners)} ${REFUSE}`,
+      `${REPLY} tcp sport ${SERVICE_PORTS} accept`,
+      // The SYN cookies of an overloaded listener show no account. Their callers retry.
+      `${REPLY} ${REFUSE}`,
+    ])
+  )
 }
 
-function chain(name: string, hook: string, rules: readonly string[]): string {
-  const lines = [`type filter hook ${hook} priority 0;`, ...rules]
+function chain(name: string, hook: string, rules: readonly string[], priority = 0): string {
+  const lines = [`type filter hook ${hook} priority ${priority};`, ...rules]
   return `  chain ${name} {\n${lines.map((line) => `    ${line}\n`).join('')}  }\n`
 }
 

@@ -53,6 +53,8 @@ host = "127.0.0.1"
 port = 700$at
 [ides]
 directory = "/srv/ides"
+[launcher]
+private_ports = "apps"
 [auth]
 method = "pam"
 required_group = ["faculty", "students", "local"]
