@@ -10,7 +10,7 @@ import { runSetup } from '../../src/credentials/run-setup.ts'
 import { withVariables } from '../../src/jobs/command/job-command.ts'
 import { until, WAIT_LIMIT_MS } from '../fixtures/until.ts'
 
-const LAKE = { kind: 'aws', role: "arn:$(x)'" } as const
+const LAKE = { kind: 'aws', role: "arn:$(x)'", variables: true } as const
 const FORGE = { kind: 'gitea', url: 'https://git.example.org' } as const
 
 /** Starts a FAKE node, and returns a function that runs a script as a job with these credentials. */
@@ -72,7 +72,7 @@ t.test('each kind gets its variables and a private file outside the home', async
     lake: LAKE,
     blob: { kind: 'azure', client_id: 'c', tenant_id: 't' },
     gcs: { kind: 'google', audience: '//pool' },
-    bricks: { kind: 'databricks', url: 'https://w.example.org', audience: 'a' },
+    bricks: { kind: 'databricks', url: 'https://w.example.org', audience: 'a', variables: true },
     lab: { kind: 'kerberos' },
   })
   const { stdout } =
@@ -88,7 +88,10 @@ t.test('each kind gets its variables and a private file outside the home', async
 })
 
 t.test("the user's own settings and choice win", async (t) => {
-  const { run, home } = await stage(t, { lake: LAKE, archive: { kind: 'aws', role: 'second' } })
+  const { run, home } = await stage(t, {
+    lake: LAKE,
+    archive: { kind: 'aws', role: 'second', variables: true },
+  })
   const role = async (own = {}) => (await run('echo "$AWS_ROLE_ARN"', own)).stdout
   t.equal(await role({ ATELIER_CREDENTIAL: 'archive' }), 'second')
   t.equal(await role({ AWS_PROFILE: 'mine' }), '')
@@ -154,8 +157,8 @@ t.test(
   'a credential applies only when it is chosen, if the site or the user says so',
   async (t) => {
     const { run } = await stage(t, {
-      first: { kind: 'aws', role: 'first', automatic: false },
-      second: { kind: 'aws', role: 'second' },
+      first: { kind: 'aws', role: 'first', automatic: false, variables: true },
+      second: { kind: 'aws', role: 'second', variables: true },
     })
     const role = async (choice: string) =>
       (await run('echo "$AWS_ROLE_ARN"', { ATELIER_CREDENTIAL: choice })).stdout
@@ -164,8 +167,17 @@ t.test(
   },
 )
 
-t.test("an own object store gets a profile, which never hides the user's file", async (t) => {
-  const { run, home } = await stage(t, { lake: { ...LAKE, url: 'https://s3.example.org' } })
+t.test('by default, no variable overrides the identity that a program chooses', async (t) => {
+  const { run } = await stage(t, {
+    lake: { kind: 'aws', role: 'lake' },
+    bricks: { kind: 'databricks', url: 'https://w.example.org', audience: 'a' },
+  })
+  const { stdout } = await run("env | grep -Eo '^(AWS|DATABRICKS)_\\w+' | sort")
+  t.equal(stdout, 'AWS_CONFIG_FILE\nDATABRICKS_CONFIG_FILE')
+})
+
+t.test("a profile never hides the user's file", async (t) => {
+  const { run, home } = await stage(t, { lake: { kind: 'aws', role: 'lake' } })
   const headings = 'echo "$AWS_ROLE_ARN$AWS_PROFILE"; grep -s "^\\[" "$AWS_CONFIG_FILE"'
   t.equal((await run(headings)).stdout, '\n[default]\n[profile lake]')
   mkdirSync(join(home, '.aws'))

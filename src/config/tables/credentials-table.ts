@@ -71,8 +71,8 @@ const credential = z
     variables: z.boolean().optional().register(KEY_FACTS, {
       description:
         "Whether clients of aws and databricks get the credential as variables, which override a program's own choice. Otherwise they get a profile.",
-      otherwise: 'true, except for aws with a url',
-      example: false,
+      otherwise: 'false',
+      example: true,
       reloadable: true,
     }),
     email_domain: key(
@@ -173,9 +173,8 @@ export function sourceOf({ kind }: CredentialTable): 'issuer' | 'oauth' | 'kerbe
 }
 
 /** True if clients get a credential as a named profile, and not as variables. */
-export function isProfile({ kind, url, variables }: CredentialTable): boolean {
-  if (kind === 'aws') return !(variables ?? url === undefined)
-  return kind === 'databricks' && variables === false
+export function isProfile({ kind, variables }: CredentialTable): boolean {
+  return (kind === 'aws' || kind === 'databricks') && variables !== true
 }
 
 export function usesSource(

@@ -63,7 +63,6 @@ const credentials = {
     kind: 'databricks',
     url,
     audience: 'bricks',
-    variables: false,
     email_domain: 'example.org',
   },
 }

@@ -42,7 +42,13 @@ t.test('unchanged clients of AWS read a real SeaweedFS as their user', async (t)
   const issuer = `http://127.0.0.1:${front.port}/credentials`
   const slurm = await startSlurm(t)
   await slurm.separateTmp()
-  const lake = { kind: 'aws', role: LAKE_ROLE, audience: 'lake', groups: [analysts] }
+  const lake = {
+    kind: 'aws',
+    role: LAKE_ROLE,
+    audience: 'lake',
+    groups: [analysts],
+    variables: true,
+  }
   const cluster = await startTestCluster(t, {
     nodes: 2,
     settings: {

@@ -30,7 +30,7 @@ t.test("a job in a pod reads its user's data with a renewed token", async (t) =>
     settings: {
       launcher: { clusters: { pods: { type: 'kubernetes', config_file: configFile } } },
       routing: { internal_url: `http://${host}:${front.port}` },
-      credentials: { lake: { kind: 'aws', role: LAKE_ROLE, audience: 'lake' } },
+      credentials: { lake: { kind: 'aws', role: LAKE_ROLE, audience: 'lake', variables: true } },
       issuer: { url: issuer, token_seconds: 60 },
     },
   })

@@ -60,7 +60,7 @@ const cluster = await startTestCluster(t, {
     python: { index: INDEX },
     issuer: { url: 'https://issuer.example.org' },
     credentials: {
-      lake: { kind: 'aws', role: 'arn:aws:iam::1:role/lake' },
+      lake: { kind: 'aws', role: 'arn:aws:iam::1:role/lake', variables: true },
       forge: { kind: 'gitea', url: FORGE, client_id: 'a', client_secret: 'b' },
     },
   },

@@ -88,6 +88,6 @@ function leakingVariables({ credentials: tables }: Config): Finding | undefined 
   if (name === undefined) return undefined
   return warning(
     `Programs that name another Databricks host send it the token of ${name}.`,
-    `Set credentials.${name}.variables to false.`,
+    `Remove credentials.${name}.variables from the configuration.`,
   )
 }
