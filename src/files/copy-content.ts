@@ -8,6 +8,11 @@ const ZEROS = Buffer.alloc(256 * BLOCK_BYTES)
 export async function copyContent(from: string, to: string, found: Stats): Promise<void> {
   if (found.blocks * 512 + BLOCK_BYTES > found.size)
     return copyFile(from, to, constants.COPYFILE_FICLONE)
+  return copyBytes(from, to)
+}
+
+/** Like `copyContent`, but never changes the mode or the group of the copy. */
+export async function copyBytes(from: string, to: string): Promise<void> {
   const source = await open(from)
   try {
     const copy = await open(to, 'r+')

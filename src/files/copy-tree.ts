@@ -18,7 +18,8 @@ import {
 import { posix } from 'node:path'
 import { AtelierError } from '../errors.ts'
 import { PIN, withPinned } from '../system/files/pinned.ts'
-import { copyContent } from './copy-content.ts'
+import { copyBytes, copyContent } from './copy-content.ts'
+import { modeWithoutAcl } from './mode-without-acl.ts'
 import { type Bytes, onDisk, shownText } from './path-text.ts'
 import { about } from './problems.ts'
 import { type Crossing, modeAfter, SET_GROUP } from './shared-folder.ts'
@@ -28,6 +29,11 @@ export interface CopyDeps extends Crossing {
   readonly from: Bytes
   readonly target: Bytes
   readonly isMove: boolean
+}
+
+interface Original {
+  readonly found: Stats
+  readonly hasAcl: boolean
 }
 
 /**
@@ -55,10 +61,11 @@ export class TreeCopy {
       // A socket has no content, and its program creates it again.
       if (found.isSocket() && below !== '') return
       await this.#requireCopyable(original, found)
+      const hasAcl = !found.isSymbolicLink() && (await this.#dropAcl(source, found))
       this.#originals.set(below, found)
       if (!found.isDirectory()) {
         await about(target, 'create', async () => {
-          if (found.isFile()) await this.#linkOrCopy(source, draft, { below, found })
+          if (found.isFile()) await this.#linkOrCopy(source, draft, { below, found, hasAcl })
           else await symlink(await readlink(onDisk(from), 'buffer'), onDisk(draft))
         })
         return keepTimes(onDisk(draft), found)
@@ -129,7 +136,15 @@ export class TreeCopy {
     }
   }
 
-  async #linkOrCopy(source: Bytes, to: Bytes, { below, found }: { below: Bytes; found: Stats }) {
+  /** Lowers the mode in `found` to what is safe without the original's ACL. Returns whether that has changed it. */
+  async #dropAcl(source: Bytes, found: Stats): Promise<boolean> {
+    const { mode } = found
+    found.mode = await modeWithoutAcl(source, mode)
+    return found.mode !== mode
+  }
+
+  async #linkOrCopy(source: Bytes, to: Bytes, original: Original & { readonly below: Bytes }) {
+    const { below, found } = original
     const key = `${found.dev} ${found.ino}`
     const first = this.#linked.get(key)
     // A file system without hard links gets a copy for each name.
@@ -144,16 +159,17 @@ export class TreeCopy {
       if ((await lstat(onDisk(to))).ino === first.ino) return
       await unlink(onDisk(to))
     }
-    await this.#copyFile(source, to, found)
+    await this.#copyFile(source, to, original)
     if (found.nlink > 1)
       this.#linked.set(key, { path: this.#draft + below, ino: (await lstat(onDisk(to))).ino })
   }
 
-  async #copyFile(source: Bytes, to: Bytes, found: Stats): Promise<void> {
+  async #copyFile(source: Bytes, to: Bytes, { found, hasAcl }: Original): Promise<void> {
     const { O_CREAT, O_EXCL } = constants
     await withPinned(onDisk(to), O_CREAT | O_EXCL, async (copy) => {
       const inherited = (this.#deps.enters ?? this.#deps.leaves) && (await stat(copy)).gid
-      await copyContent(source, copy, found)
+      // Node's own copy would have the original's mode while it is written.
+      await (hasAcl ? copyBytes(source, copy) : copyContent(source, copy, found))
       // Node also copies the group.
       if (inherited !== undefined) await chown(copy, -1, inherited).catch(() => undefined)
       // The copy has another owner, whose rights a setuid program would get.

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import {
   chmodSync,
@@ -25,6 +26,10 @@ async function copyOf(home: TestHome, name: string, { isMove = false } = {}): Pr
   await copy.write(home.at('draft'))
   return copy
 }
+
+const SET_ACL = `import os, struct, sys
+entries = (struct.pack("<HHi", tag, int(bits), 4711 if tag == 2 else -1) for tag, bits in zip((1, 2, 4, 16, 32), sys.argv[2:]))
+os.setxattr(sys.argv[1], "system.posix_acl_access", struct.pack("<I", 2) + b"".join(entries))`
 
 const modeOf = (path: string) => lstatSync(path).mode & 0o7777
 const closed = (message: RegExp) => ({ code: 'FILE_CLOSED', message })
@@ -164,4 +169,23 @@ t.test('notices a longer or missing original within one step of the clock', asyn
   await t.rejects(copy.requireUnchanged(), closed(/log changed during the move/))
   rmSync(home.at('log'))
   await t.rejects(copy.requireUnchanged(), closed(/log changed during the move/))
+})
+
+t.test('a copy without the ACL of its original gives nobody more rights', async (t) => {
+  const home = new TestHome(t, { 'a/shared': 'x', 'a/denied': 'x', 'a/of-group': 'x' })
+  // The entries are those of the owner, a named user, the group, the mask and all others.
+  const setAcl = (name: string, ...bits: readonly number[]) =>
+    execFileSync('python3', ['-c', SET_ACL, home.at(name), ...bits.map(String)])
+  setAcl('a', 7, 7, 0, 7, 0)
+  setAcl('a/shared', 6, 6, 0, 6, 0)
+  setAcl('a/denied', 6, 0, 4, 4, 4)
+  setAcl('a/of-group', 6, 6, 4, 6, 0)
+  const copy = await copyOf(home, 'a')
+  renameSync(home.at('draft'), home.at('copy'))
+  await copy.finish()
+  t.strictSame(
+    ['.', 'shared', 'denied', 'of-group'].map((name) => modeOf(home.at(`copy/${name}`))),
+    [0o700, 0o600, 0o600, 0o640],
+  )
+  t.equal(readFileSync(home.at('copy/shared'), 'utf8'), 'x')
 })

@@ -79,6 +79,21 @@ export function grantsIn(kind: AclKind, acl: Buffer): Grants {
   return kind === 'posix' ? posixGrants(acl) : nfs4Grants(acl)
 }
 
+/** Returns the bits for group and others that give no account more than this POSIX ACL does. */
+export function plainRights(acl: Buffer): number {
+  const shared = new Map<number, number>()
+  for (let at = 4; at + 8 <= acl.length; at += 8) {
+    const tag = acl.readUInt16LE(at)
+    shared.set(tag, (shared.get(tag) ?? 7) & acl.readUInt16LE(at + 2))
+  }
+  const masked = (tag: number) => {
+    const bits = shared.get(tag)
+    return bits === undefined ? 7 : bits & (shared.get(TAG.mask) ?? 7)
+  }
+  const group = masked(TAG.ownGroup) & masked(TAG.user)
+  return (group << 3) | ((shared.get(TAG.other) ?? 0) & masked(TAG.user) & masked(TAG.group))
+}
+
 function posixGrants(acl: Buffer): Grants {
   const grants = []
   for (let at = 4; at + 8 <= acl.length; at += 8) {

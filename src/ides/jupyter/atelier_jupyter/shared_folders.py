@@ -39,6 +39,19 @@ def open_to_group(path):
             os.chmod(path, mode | stat.S_IWGRP)
 
 
+def has_acl(path: str) -> bool:
+    with suppress(OSError):
+        return bool(os.getxattr(path, "system.posix_acl_access", follow_symlinks=False))
+    return False
+
+
+def close_without_acl(source: str, target: str) -> None:
+    """Makes a copy private if its file system has dropped the ACL, whose mask would become the right of the group."""
+    if has_acl(source) and not has_acl(target):
+        with suppress(OSError):
+            os.chmod(target, os.stat(target).st_mode & 0o700)
+
+
 def keeps_access(source: str, target: str) -> bool:
     """Returns whether a move certainly needs no change of permissions."""
     if team_of(source) or team_of(target):
@@ -95,7 +108,8 @@ def share_files(change, _server):
                 os.utime(target, ns=(found.st_atime_ns, found.st_mtime_ns))
             return None
         if not is_shared(target) or os.path.basename(target).startswith(".~"):
-            return proceed()
+            proceed()
+            return close_without_acl(source, target)
         with suppress(OSError):
             if not os.path.islink(target) and os.stat(source).st_mode & ~os.stat(target).st_mode & stat.S_IXUSR:
                 os.chmod(target, os.stat(target).st_mode | 0o110)
