@@ -1,4 +1,4 @@
-import { rmSync, symlinkSync, utimesSync } from 'node:fs'
+import { chmodSync, mkdirSync, rmSync, statSync, symlinkSync, utimesSync } from 'node:fs'
 import { dirname } from 'node:path'
 import t, { type Test } from 'tap'
 import { findReaderFiles } from '../../src/jobs/mail/reader-files.ts'
@@ -6,6 +6,7 @@ import { jobRequest } from '../../src/jobs/requests/job-request.ts'
 import { withMovedPaths } from '../../src/jobs/schedules/moved-paths.ts'
 import { programText, withValues } from '../../src/system/program-text.ts'
 import { parameterProblem } from '../../src/web/jobs/new/parameter-problem.ts'
+import { parameterNotebook } from '../fixtures/jobs/parameter-notebook.ts'
 import { type Files, twinProject } from '../fixtures/jobs/twin-project.ts'
 
 const AFTER_RESULTS = programText(
@@ -121,4 +122,22 @@ t.test('a page warns of figures that it does not contain', async (t) => {
   for (const name of Object.keys(pages))
     t.match((await after('complete', name)).stderr, `Warning: ${name} does not contain`)
   t.notMatch((await after('complete', 'whole.html')).stderr, 'Warning')
+})
+
+t.test("results outside the notebook's folder are private", async (t) => {
+  const project = twinProject(t, { 'a.ipynb': parameterNotebook('', 'print(1)') })
+  const modes = (...names: readonly string[]) =>
+    names.map((name) => statSync(project.path(name)).mode & 0o777)
+  const storeIn = (name: string) =>
+    project.asJob('a.ipynb', { results: { folder: project.path(name), html: 'with-code' } })
+  await project.readOnly(() => project.asJob('a.ipynb'))
+  t.strictSame(modes('../a.job1.ipynb'), [0o600])
+  await storeIn('../new')
+  t.strictSame(modes('../new', '../new/a.job1.ipynb', '../new/a.job1.html'), [0o700, 0o600, 0o600])
+
+  mkdirSync(project.path('../lab'))
+  chmodSync(project.path('../lab'), 0o2770)
+  await Promise.all([storeIn('../lab/new'), storeIn('out')])
+  await project.byHand(['touch', 'usual'])
+  t.strictSame(modes('../lab/new/a.job1.html', 'out/a.job1.html'), modes('usual', 'usual'))
 })

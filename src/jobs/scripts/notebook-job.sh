@@ -38,7 +38,8 @@ if [ $# -gt 1 ]; then
   ATELIER_PARAMETERS=$(shift && "$python" -I -X utf8 -c "$GIVEN_NOTEBOOK_PARAMETERS" "$text" "$@") || exit
   export ATELIER_PARAMETERS
 fi
-prepare_results_folder
+prepare_results_folder "$1"
+export ATELIER_RESULTS_UMASK="$results_umask"
 export ATELIER_RESULTS_FOLDER="$GIVEN_RESULTS_FOLDER" ATELIER_HTML="$GIVEN_HTML" ATELIER_AFTER_RESULTS="$GIVEN_AFTER_RESULTS"
 if [ -n "$GIVEN_HAS_READERS" ]; then
   ATELIER_EARLY_MARK=$(reader_record).early

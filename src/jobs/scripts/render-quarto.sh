@@ -78,6 +78,7 @@ keep_reports() {
       [ -n "$(find "$output" -newer "$scratch/began")" ] || continue
     fi
     name_report "$ending"
+    begin_report
     if [ -z "$project" ] || [ "$ending" != html ]; then
       cat -- "$output" >"$report"
     elif ! embed_resources "$output" "$report"; then

@@ -35,13 +35,16 @@ name_report() {
   report=${GIVEN_RESULTS_FOLDER:-${document%/*}}/$report
 }
 
+# Creates the empty report, so that what is written to it has the rights of its folder.
+begin_report() { (umask "$results_umask" && true >"$report"); }
+
 after_results() { /bin/sh -c "$GIVEN_AFTER_RESULTS" results complete "$@" 8<&- || :; }
 
 document=$1
 shift
 enter_job_environment "$text" any
 [ -w "${document%/*}/" ] || give_up 126 "The job cannot write its report to ${document%/*}. Copy the document to a folder of yours."
-prepare_results_folder
+prepare_results_folder "$document"
 stem=$(cd -P -- "${document%/*}/" && pwd)/$(basename -- "${document%.*}")
 find_quarto_project "$stem"
 scratch=$(mktemp -d)
@@ -67,7 +70,13 @@ case "$document" in
     [ -f "$scratch/output" ] || exit 0
     output=$(cat -- "$scratch/output")
     name_report "${output##*.}"
-    mv -- "$output" "$report"
+    if [ -z "$GIVEN_RESULTS_FOLDER" ] || [ "$(cd -P -- "$GIVEN_RESULTS_FOLDER" && pwd)" = "${output%/*}" ]; then
+      mv -- "$output" "$report"
+    else
+      begin_report
+      cat -- "$output" >"$report"
+      rm -f -- "$output"
+    fi
     say "The report is $report"
     after_results "$report"
     ;;

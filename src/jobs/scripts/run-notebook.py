@@ -59,6 +59,7 @@ NAMED = os.environ.pop("ATELIER_KERNEL_NAMED", None)
 RECORD = os.environ.pop("ATELIER_RECORD", None)
 CHOSEN = {PYTHON: os.environ.pop("ATELIER_CHOSEN_PYTHON", None), R: os.environ.pop("ATELIER_CHOSEN_R", None)}
 RESULTS_FOLDER = os.environ.pop("ATELIER_RESULTS_FOLDER", None)
+RESULTS_UMASK = int(os.environ.pop("ATELIER_RESULTS_UMASK"), 8)
 # "with-code" or "without-code" if the job also produces HTML.
 HTML = os.environ.pop("ATELIER_HTML", None)
 # The text of after-results.sh.
@@ -231,17 +232,27 @@ def stem_of(path):
     return re.sub(r"\.ipynb$", "", os.path.basename(path))
 
 
+@contextlib.contextmanager
+def umask(mask):
+    earlier = os.umask(mask)
+    try:
+        yield
+    finally:
+        os.umask(earlier)
+
+
 def target_of(path, prefix):
+    """Returns the path of the executed notebook, and the umask of the results."""
     name = f"{prefix}{stem_of(path)}.{os.environ.get('ATELIER_WORKBENCH_JOB_ID', 'executed')}.ipynb"
     target = os.path.join(RESULTS_FOLDER or os.path.dirname(path), name)
     if os.access(os.path.dirname(target) or ".", os.W_OK):
-        return target
+        return target, RESULTS_UMASK
     here = os.path.join(os.path.expanduser("~"), os.path.basename(target))
     sys.stderr.write(f"atelier: You cannot write to the folder of the notebook. The executed notebook is {here}\n")
-    return here
+    return here, 0o077
 
 
-def saver(notebook, target):
+def saver(notebook, target, mask):
     """Returns a function that saves the executed cells atomically, with a minimum interval unless `now` is set."""
     saved = -SAVE_SECONDS
 
@@ -249,7 +260,8 @@ def saver(notebook, target):
         nonlocal saved
         if not now and time.monotonic() - saved < SAVE_SECONDS:
             return
-        nbformat.write(notebook, f"{target}.new")
+        with umask(mask):
+            nbformat.write(notebook, f"{target}.new")
         os.replace(f"{target}.new", target)
         saved = time.monotonic()
 
@@ -288,7 +300,7 @@ def inject(notebook, source):
     notebook.cells = [*cells[:after], cell, *cells[after:]]
 
 
-def write_html(notebook, path, target):
+def write_html(notebook, path, target, mask):
     """Writes the page that `jupyter nbconvert --to html --embed-images` makes, and returns its path."""
     page = re.sub(r"ipynb$", "html", target)
     hides = HTML == "without-code"
@@ -301,7 +313,7 @@ def write_html(notebook, path, target):
     except Exception as error:
         fail(f"nbconvert cannot make HTML of the executed notebook: {error}")
     try:
-        with open(f"{page}.new", "w", encoding="utf-8", errors="replace") as file:
+        with umask(mask), open(f"{page}.new", "w", encoding="utf-8", errors="replace") as file:
             file.write(html)
         os.replace(f"{page}.new", page)
     finally:
@@ -366,11 +378,11 @@ def execute(path, text, prefix):
     kernel_name = kernels.choose(notebook)
     if kernel_name == "python3" and MISSING:
         fail(f"The environment {MISSING} has no ipykernel. The dialog for a new job offers to add it.")
-    target = target_of(path, prefix)
+    target, mask = target_of(path, prefix)
     client = Client(
         notebook,
         kernels,
-        saver(notebook, target),
+        saver(notebook, target, mask),
         kernel_name=kernel_name,
         timeout=None,
         coalesce_streams=True,
@@ -381,7 +393,7 @@ def execute(path, text, prefix):
     try:
         if run_cells(client):
             if HTML:
-                results.append(write_html(notebook, path, target))
+                results.append(write_html(notebook, path, target, mask))
             outcome = "complete"
     finally:
         subprocess.run(["/bin/sh", "-c", AFTER_RESULTS, "results", outcome, *results], check=False)

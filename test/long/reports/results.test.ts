@@ -1,4 +1,4 @@
-import { readFileSync, symlinkSync } from 'node:fs'
+import { readFileSync, statSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { warningsIn } from '../../../src/jobs/output/job-warnings.ts'
@@ -128,3 +128,13 @@ environments = ["sys_platform == 'linux' and platform_system == 'Linux' and impl
     t.match(project.read('a.job1.md'), '[None, True]')
   },
 )
+
+t.test("a report outside its document's folder is private", async (t) => {
+  for (const name of ['a.qmd', 'a.Rmd']) {
+    const project = projectWith(t, { [name]: `${front()}\nText\n` })
+    const job = await project.asJob(name, { results: { folder: project.path('../out') } })
+    t.equal(job.exitCode, 0, job.stderr)
+    t.equal(statSync(project.path('../out/a.job1.html')).mode & 0o777, 0o600, name)
+    t.match(project.read('../out/a.job1.html'), 'Text')
+  }
+})
