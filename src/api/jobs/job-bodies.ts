@@ -107,7 +107,12 @@ const common = {
   results: z
     .strictObject({
       folder: resultFields.folder.nullish(),
-      html: resultFields.html.nullish(),
+      html: z
+        .enum([...HTML_FORMS, 'none'])
+        .nullish()
+        .describe(
+          'Makes a notebook also produce HTML, which its readers get. With none, they get the notebook with its code. Default: without-code if it has readers, else none.',
+        ),
       keep: resultFields.keep.nullish(),
     })
     .optional()

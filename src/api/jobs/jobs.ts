@@ -1,6 +1,7 @@
 import { bodyParser } from '@koa/bodyparser'
 import { z } from 'zod'
 import type { Jobs, SubmittedJob } from '../../jobs/jobs.ts'
+import { withReadersDefault } from '../../jobs/requests/job-request.ts'
 import { isFinalJob, JOB_STATES, type WorkbenchJob } from '../../jobs/workbench-job.ts'
 import { pageResponse } from '../response-fields.ts'
 import type { Api } from '../api.ts'
@@ -214,7 +215,8 @@ export function jobRoutes(api: Api, deps: JobDeps): void {
     const { script, textBase64 } = body
     const text =
       script === null || textBase64 === undefined ? undefined : Buffer.from(textBase64, 'base64')
-    return reported(await jobs.submitJob(user, { ...body, text }, once, { session, origin }))
+    const request = withReadersDefault({ ...body, text })
+    return reported(await jobs.submitJob(user, request, once, { session, origin }))
   })
 
   api.add('read', getJob, async (request) => {

@@ -84,7 +84,7 @@ export function scheduleCommand(context: CliContext): Command {
     .option('--no-send-to', 'remove all readers and their files')
     .option('--no-send-file', 'send the readers no further files')
     .option('--no-results', 'store results in the directory of the file')
-    .option('--no-html', 'make no HTML')
+    .option('--no-html', 'make no HTML, so that readers get the notebook and its code')
     .option('--no-keep', 'keep all results')
     .action((wanted: string, options: Options & EditOptions) =>
       editSchedule(context, wanted, options),

@@ -71,7 +71,7 @@ export function toJobFields(context: CliContext, options: Options & JobOptions) 
   })
   const results = {
     ...(folder !== undefined && { folder: folder ? pathOnServer(context, options, folder) : null }),
-    ...(html !== undefined && { html: html || null }),
+    ...(html !== undefined && { html: html || 'none' }),
     ...(keep !== undefined && { keep: keep === false ? null : keep }),
   }
   return {

@@ -53,8 +53,8 @@ export function withJobOptions(command: Command): Command {
     .addOption(
       new Option(
         '--html <form>',
-        'also make HTML of a notebook, which its readers then get',
-      ).choices(HTML_FORMS),
+        'the HTML of a notebook, which its readers get; with none they get the notebook and its code (default: without-code if it has readers)',
+      ).choices([...HTML_FORMS, 'none']),
     )
     .option('--webhook <url>', 'the URL that Atelier notifies when the job ends')
     .addOption(

@@ -2,8 +2,10 @@ import { AtelierError } from '../../errors.ts'
 import { kindOfFile } from './file-kinds.ts'
 import type { JobKind, JobRequest, Notify, Results, WorkbenchJob } from '../workbench-job.ts'
 
-/** Null stands for the default. */
-export type ResultsEdit = { readonly [K in keyof Results]: Results[K] | null }
+/** Null stands for the default. `html: 'none'` gives readers the notebook itself. */
+export type ResultsEdit = {
+  readonly [K in keyof Results]: Results[K] | null | (K extends 'html' ? 'none' : never)
+}
 
 /** A request for a job. Omitted fields get their defaults. */
 export type PartialJobRequest = {
@@ -48,12 +50,34 @@ export function jobRequest(request: PartialJobRequest): JobRequest {
   }
 }
 
+/**
+ * Gives the readers of a notebook HTML without code, unless the request chooses otherwise. It is for new requests: a stored
+ * one without `html` sends the notebook itself. Throws like `jobRequest`.
+ */
+export function withReadersDefault<T extends PartialJobRequest>(request: T): T {
+  if (request.results?.html || !sendsNotebook(jobRequest(request))) return request
+  return { ...request, results: { ...request.results, html: 'without-code' } }
+}
+
+/** True if a job has readers, and they get its executed notebook with the code. */
+export function sendsNotebook({
+  kind,
+  notify,
+  results,
+}: Pick<PartialJobRequest, 'kind' | 'notify' | 'results'>): boolean {
+  return kind === 'notebook' && (notify?.documentTo?.length ?? 0) > 0 && results?.html === undefined
+}
+
 /** Returns the field `results` without its defaults, and no field if nothing remains. */
 export function resultsField({ folder, html, keep }: ResultsEdit = {}): Pick<
   JobRequest,
   'results'
 > {
-  const results = { ...(folder && { folder }), ...(html && { html }), ...(keep && { keep }) }
+  const results = {
+    ...(folder && { folder }),
+    ...(html && html !== 'none' && { html }),
+    ...(keep && { keep }),
+  }
   return Object.keys(results).length === 0 ? {} : { results }
 }
 

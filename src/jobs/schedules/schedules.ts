@@ -3,7 +3,13 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { customAlphabet } from 'nanoid'
 import type { Origin } from '../../audit/audit-event.ts'
 import { AtelierError } from '../../errors.ts'
-import { jobRequest, type PartialJobRequest } from '../requests/job-request.ts'
+import { kindOfFile } from '../requests/file-kinds.ts'
+import {
+  jobRequest,
+  type PartialJobRequest,
+  sendsNotebook,
+  withReadersDefault,
+} from '../requests/job-request.ts'
 import type { Jobs, SubmittedJob } from '../jobs.ts'
 import type { Limits } from '../../sessions/limits.ts'
 import type { Idempotency } from '../../sessions/session-store.ts'
@@ -103,7 +109,7 @@ export class Schedules {
     const id = once === undefined ? newId() : idOf(user, once)
     const earlier = once && (await this.#deps.store.get(id))
     if (earlier !== undefined) return earlier
-    const asked = jobRequest(wish.request)
+    const asked = jobRequest(withReadersDefault(wish.request))
     const { job } = await this.#deps.jobs.prepare(user, asked)
     const most = (await this.#deps.limits.of(user)).schedules ?? MAX_SCHEDULES
     const request = await this.#deps.keepEnvironment(user, asked, job)
@@ -193,7 +199,7 @@ export class Schedules {
     const retimed = first === undefined ? {} : { nextAt: enabled ? first : null }
     if (wish === undefined) return { ...withoutUnset(plain), ...retimed }
     const environment = changed(schedule.request.environment, wish.environment)
-    const asked = jobRequest({
+    const edited = {
       ...schedule.request,
       ...ofAnotherFile(wish),
       ...wish,
@@ -204,8 +210,15 @@ export class Schedules {
         ...(wish.notify?.documentTo?.length === 0 && { files: [] }),
         ...wish.notify,
       },
-      results: { ...schedule.request.results, ...wish.results },
-    })
+      results: {
+        ...schedule.request.results,
+        // Only a notebook has this field, which may come from the default for readers.
+        ...(isOtherKind(schedule.request, wish) && { html: null }),
+        ...wish.results,
+      },
+    }
+    const keepsChoice = sendsNotebook(schedule.request) && wish.results?.html === undefined
+    const asked = jobRequest(keepsChoice ? edited : withReadersDefault(edited))
     const { job } = await this.#deps.jobs.prepare(schedule.user, asked)
     const request = changesEnvironment(schedule.request, asked)
       ? await this.#deps.keepEnvironment(schedule.user, asked, job)
@@ -243,6 +256,14 @@ function ofAnotherFile({ script, command, kind }: RequestEdit): object {
   if (script === undefined && command === undefined) return {}
   const other = script == null ? { script: null } : { command: null }
   return { ...other, name: '', kernel: null, ...(kind === undefined && { kind: undefined }) }
+}
+
+function isOtherKind(
+  request: Schedule['request'],
+  { script, command, kind }: RequestEdit,
+): boolean {
+  if (script == null && command == null && kind === undefined) return false
+  return (kind ?? kindOfFile(script ?? '')) !== request.kind
 }
 
 function withoutUnset<T extends object>(edit: T): { [K in keyof T]?: Exclude<T[K], undefined> } {

@@ -202,3 +202,24 @@ t.test('an edit that loses against other changes has 30 attempts', async (t) => 
   const conflict = { code: 'VERSION_CONFLICT', message: /keeps changing/ }
   await Promise.all([t.rejects(site.change({ name: 'Lost' }), conflict), pass(5000)])
 })
+
+t.test('readers of a notebook get HTML without code, unless the schedule has chosen', async (t) => {
+  const { schedules, rows, change } = newSite()
+  const notebook = { script: '/a.ipynb', notify: { documentTo: ['bob@example.org'] } }
+  const created = async (more: object) =>
+    (await schedules.createSchedule('ann', { ...REQUEST, request: { ...notebook, ...more } }))
+      .request.results?.html
+  t.equal(await created({}), 'without-code')
+  t.equal(await created({ results: { html: null } }), 'without-code')
+  t.equal(await created({ results: { html: 'with-code' } }), 'with-code')
+  t.equal(await created({ results: { html: 'none' } }), undefined)
+  t.equal(await created({ notify: {} }), undefined)
+
+  const edited = async (edit: object) => (await change({ request: edit })).request.results?.html
+  t.equal(await edited({ script: notebook.script }), undefined)
+  t.equal(await edited({ notify: notebook.notify }), 'without-code', 'with its first readers')
+  t.equal(await edited({ script: '/a.qmd' }), undefined)
+  t.equal(await edited({ script: '/b.ipynb' }), 'without-code')
+  rows.set('s1', storedSchedule({ request: request({ ...notebook, kind: 'notebook' }) }))
+  t.equal(await edited({ notify: { documentTo: ['eva@example.org'] } }), undefined, 'stored choice')
+})

@@ -86,8 +86,10 @@ await t.test('a schedule sends its notebook, and tells its owner when it fails',
   const {
     attachments: [document],
   } = await untilMail(/^Sales/)
-  t.equal(document?.filename, 'sales.ipynb')
-  t.match(Buffer.from(document?.content as ArrayBuffer).toString(), '3026')
+  t.equal(document?.filename, 'sales.html')
+  const html = Buffer.from(document?.content as ArrayBuffer).toString()
+  t.match(html, '3026')
+  t.notMatch(html, '>year<')
 
   await run('import os; raise Exception(os.environ["WORD"])')
   await untilMail(/“Sales” failed/)

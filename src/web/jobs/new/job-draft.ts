@@ -1,11 +1,16 @@
 import type { ScheduleJson } from '../../../api/jobs/schedule-json.ts'
-import type { JobKind, Notify, Results } from '../../../jobs/workbench-job.ts'
+import type { JobKind, Notify } from '../../../jobs/workbench-job.ts'
 import { kindOfFile } from '../../../jobs/requests/file-kinds.ts'
 import { fullPath, pathProblem } from '../../files/home-paths.ts'
 import { RESOURCE_FIELDS, type RequestedResources } from '../../resources/resource-draft.ts'
 import { argumentsText, parseArguments } from './arguments.ts'
 import type { WebhookFormat } from '../../../deliveries/webhooks/chat-message.ts'
-import { notifyField, type ResultsEdit, resultsField } from '../../../jobs/requests/job-request.ts'
+import {
+  notifyField,
+  type ResultsEdit,
+  resultsField,
+  sendsNotebook,
+} from '../../../jobs/requests/job-request.ts'
 import { hasDocument } from '../../../jobs/requests/job-result.ts'
 
 /** An environment variable in the form; values are never stored in the browser. */
@@ -36,7 +41,7 @@ export interface JobDraft {
   /** The files that they also get, one on each line. */
   readonly files: string
   readonly resultsFolder: string
-  readonly html: NonNullable<Results['html']> | null
+  readonly html: NonNullable<ResultsEdit['html']> | null
   readonly keep: number | null
 }
 
@@ -120,7 +125,7 @@ export function draftLike(known: KnownRequest): JobDraft {
     readers: known.notify?.documentTo?.join(', ') ?? '',
     files: known.notify?.files?.join('\n') ?? '',
     resultsFolder: known.results?.folder ?? '',
-    html: known.results?.html ?? null,
+    html: known.results?.html ?? (sendsNotebook(known) ? 'none' : null),
     keep: known.results?.keep ?? null,
   }
 }
@@ -182,6 +187,7 @@ export function toBody(
 ): JobBody {
   const { what, script, kind, command, args, environment } = draft
   const isFile = what === 'file'
+  const results = resultsOf(draft)
   return {
     ...(isFile ? { script: script.trim(), ...(kind !== null && { kind }) } : { command }),
     args: parseArguments(args, hasDocument(kindOf(draft))).args,
@@ -199,7 +205,7 @@ export function toBody(
       r: chosen.r ?? '',
     }),
     ...notifyField(notifyOf(draft)),
-    ...resultsField(resultsOf(draft)),
+    ...(results.html === 'none' ? { results } : resultsField(results)),
     ...chosen.resources,
   }
 }
@@ -256,7 +262,7 @@ export function toChanges(
     webhook: null,
     ...body,
     ...(known.notify && { notify: notifyOf(draft) }),
-    ...(known.results && { results: resultsOf(draft) }),
+    ...((known.results ?? known.notify?.documentTo) && { results: resultsOf(draft) }),
     environment: Object.fromEntries([...gone.map((name) => [name, null] as const), ...typed]),
   }
 }

@@ -7,9 +7,10 @@ import { PathField } from './path-field.tsx'
 import type { JobForm } from './use-job-form.ts'
 
 const HTML_CHOICES = [
-  { value: null, label: 'No HTML' },
+  { value: null, label: 'HTML only for readers, with no code' },
   { value: 'with-code', label: 'HTML with code' },
   { value: 'without-code', label: 'HTML without code' },
+  { value: 'none', label: 'No HTML' },
 ] as const
 
 /** What a notebook or report produces and where, and how many of these results a schedule keeps. */
@@ -28,7 +29,7 @@ export function ResultFields({
       {kind === 'notebook' && (
         <ValueSelect
           label="Also produce"
-          description="Readers get the HTML instead of the notebook."
+          description="Without HTML, readers get the notebook with its code."
           data={[...HTML_CHOICES]}
           value={draft.html}
           onChange={(html) => change({ html })}
