@@ -82,6 +82,7 @@ const values = z.strictObject({
     host,
     className: text,
     controller: z.enum(['nginx', 'traefik', '']),
+    allowHttp: z.boolean(),
     tlsSecret: text,
     annotations: texts,
   }),

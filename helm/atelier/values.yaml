@@ -77,6 +77,7 @@ sessionPods:
   namespace: ''
   # More settings of the Kubernetes plugin, with the tables and keys of docs/administrators/kubernetes.md. For example:
   #   plugin: { pods: { '*': { max_cpus: 8, disk_mib: 20480 } }, gpu_types: { a100: { max: 4 } } }
+  # Unless you set default_memory_mib or max_memory_mib for '*', a pod may use 4096 MiB.
   plugin: {}
 
 # Pulls the images of sessions on every server ahead of time, so that the first session there starts without a download.
@@ -124,8 +125,10 @@ ingress:
   className: ''
   # traefik adds the annotations for TLS, and nginx those of the retired ingress-nginx. Empty adds none, as for F5's controller.
   controller: nginx
-  # The name of a secret with the certificate. Without one, the Ingress serves plain HTTP.
+  # The name of a secret with the certificate. If a proxy in front has it instead, set config.routing.public_url to https://….
   tlsSecret: ''
+  # Accepts plain HTTP, where passwords travel openly and a page in a session has all rights of its user.
+  allowHttp: false
   annotations: {}
 # For the Gateway API.
 httpRoute:

@@ -1,3 +1,4 @@
+import { shareMemory } from '../system/linux/memory-shares.ts'
 import type { Server } from './server.ts'
 
 const GIB = 1024
@@ -13,18 +14,15 @@ export interface Capacity {
   readonly processes: number
 }
 
-/** Reserves a tenth of the memory, at least 1 and at most 4 GiB. One session gets a quarter of the rest, and 2 GiB if possible. */
 export function planCapacity({
   memoryMib: total,
   processors,
 }: Pick<Server, 'memoryMib' | 'processors'>): Capacity {
-  const reserved = Math.min(Math.max(total / 10, GIB), 4 * GIB, total / 2)
-  const shared = total - reserved
-  const roundDown = (mib: number, unit: number) => Math.floor(mib / unit) * unit
+  const { allMib, eachMib } = shareMemory(total)
   return {
-    sessionsPercent: Math.floor((100 * shared) / total),
-    protectedMib: Math.min(GIB, roundDown(total / 4, 1)),
-    memoryMib: Math.max(roundDown(shared / 4, GIB), Math.min(2 * GIB, roundDown(shared, 128))),
+    sessionsPercent: Math.floor((100 * allMib) / total),
+    protectedMib: Math.min(GIB, Math.floor(total / 4)),
+    memoryMib: eachMib,
     // Libraries such as OpenBLAS start a thread for each processor in each process.
     processes: Math.max(2048, 64 * processors),
   }

@@ -50,8 +50,20 @@ replaces that of "*". So the homes and the pull secrets are added to every table
 {{- $_ := set (get $own.pods "*") "home_volume" (deepCopy $volume) -}}
 {{- end -}}
 {{- $all := mergeOverwrite $own (deepCopy .Values.sessionPods.plugin) -}}
+{{- /* Without a limit, one pod could make the kernel kill the programs of others. A small request keeps pods schedulable. */ -}}
+{{- $everybody := get $all.pods "*" -}}
+{{- $needsMemory := not (or $everybody.default_memory_mib $everybody.max_memory_mib) -}}
+{{- if $needsMemory -}}
+{{- if not (regexMatch "memory_(mib|request_ratio)" (toJson (list $all.pods .Values.config))) -}}
+{{- $_ := set $everybody "memory_request_ratio" 0.25 -}}
+{{- end -}}
+{{- $_ := set $everybody "default_memory_mib" 4096 -}}
+{{- end -}}
 {{- $home := include "atelier.homeMount" . | fromYaml -}}
 {{- range $name, $table := $all.pods -}}
+{{- if and $needsMemory $table.max_memory_mib (not $table.default_memory_mib) -}}
+{{- $_ := set $table "default_memory_mib" $table.max_memory_mib -}}
+{{- end -}}
 {{- if and $.Values.imagePullSecrets (or (eq $name "*") (hasKey $table "pull_secrets")) -}}
 {{- $_ := set $table "pull_secrets" (concat $.Values.imagePullSecrets ($table.pull_secrets | default list) | uniq) -}}
 {{- end -}}

@@ -1,4 +1,8 @@
 {{- if .Values.ingress.enabled }}
+{{- $isSecure := or .Values.ingress.tlsSecret (hasPrefix "https://" (dig "routing" "public_url" "" .Values.config)) }}
+{{- if not (or $isSecure .Values.ingress.allowHttp) }}
+{{- fail "Without TLS, a page in a session has all rights of its user. Set ingress.tlsSecret. If a proxy in front of the Ingress has the certificate, set config.routing.public_url to its https address. To accept plain HTTP, set ingress.allowHttp to true." }}
+{{- end }}
 {{- $name := include "atelier.name" . }}
 {{- $hosts := list .Values.ingress.host }}
 {{- with dig "routing" "app_domain" "" .Values.config }}

@@ -78,7 +78,8 @@ export const limitsTable = z
           'How much memory a session may use. This value also caps resource profiles that allow more, and applies to sessions without a profile.',
         unit: 'MiB',
         least: 256,
-        otherwise: NO_LIMIT,
+        otherwise:
+          "the value of the user's other tables. Without one, work on a server with several users gets about a quarter of its memory, unless it asks for more",
         example: 8192,
         reloadable: true,
       }),

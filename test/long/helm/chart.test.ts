@@ -192,9 +192,10 @@ t.test('every table of the configuration can be set, and wins over the chart', (
 t.test('the address of the Ingress is the address of the site', (t) => {
   const urlOf = (ingress: object) =>
     configOf(t, manifests({ ingress: { enabled: true, ...ingress } })).routing.public_url
-  t.equal(urlOf({ host: 'a.example.com' }), 'http://a.example.com')
+  t.equal(urlOf({ host: 'a.example.com', allowHttp: true }), 'http://a.example.com')
   t.equal(urlOf({ host: 'a.example.com', tlsSecret: 'x' }), 'https://a.example.com')
-  t.equal(urlOf({}), undefined)
+  t.equal(urlOf({ allowHttp: true }), undefined)
+  t.throws(() => urlOf({ host: 'a.example.com' }), /Without TLS/)
   t.end()
 })
 

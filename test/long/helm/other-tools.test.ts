@@ -29,7 +29,8 @@ t.test('with generated keys, two renderings differ only in an immutable Secret',
 
 t.test('commonLabels reach all objects and pods, and change no selector', (t) => {
   const enabled = { enabled: true }
-  const values = { imagePuller: enabled, serviceMonitor: enabled, ingress: enabled }
+  const ingress = { ...enabled, tlsSecret: 'site' }
+  const values = { imagePuller: enabled, serviceMonitor: enabled, ingress }
   const commonLabels = { team: 'data', 'app.kubernetes.io/name': 'other' }
   const plain = manifests(values)
   for (const [index, object] of manifests({ ...values, commonLabels }).entries()) {

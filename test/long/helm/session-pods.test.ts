@@ -108,3 +108,17 @@ function rightsOf(role: object | undefined): readonly string[] {
     resources.flatMap((resource) => verbs.map((verb) => `${verb} ${resource}`)),
   )
 }
+
+t.test('pods get a memory limit, unless the site has its own', (t) => {
+  const memoryOf = (pods: object, config = {}) => {
+    const all = manifests({ sessionPods: { plugin: { pods } }, config })
+    const settings = settingsFor(pluginConfigOf(all), 'eve', ['lab'])
+    return [settings.default_memory_mib, settings.memory_request_ratio]
+  }
+  t.strictSame(memoryOf({}), [4096, 0.25])
+  t.strictSame(memoryOf({}, { profiles: { small: { memory_mib: 1024 } } }), [4096, undefined])
+  t.strictSame(memoryOf({ '*': { default_memory_mib: 512 } }), [512, undefined])
+  t.strictSame(memoryOf({ '*': { max_memory_mib: 512 } }), [undefined, undefined])
+  t.strictSame(memoryOf({ '@lab': { max_memory_mib: 512 } }), [512, undefined])
+  t.end()
+})

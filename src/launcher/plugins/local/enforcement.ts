@@ -1,3 +1,4 @@
+import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import { unenforcedSentence } from '../../unenforced-limits.ts'
 import type { Limits } from '../kit/job-record.ts'
 import type { Enforcement } from './job-directory.ts'
@@ -5,6 +6,15 @@ import type { Enforcement } from './job-directory.ts'
 const MIB = 2 ** 20
 /** The limit for each process counts reserved memory too, and Node 24 reserves over 512 MiB at its start. */
 const MIN_FOR_IDE = 1024 * MIB
+
+/** Adds a memory limit to those of a job that has none. Otherwise returns the same list. */
+export function withDefaultMemory(
+  limits: SubmittedJob['resourceLimits'],
+  mib: number | undefined,
+): SubmittedJob['resourceLimits'] {
+  if (mib === undefined || limits.some(({ type }) => type === 'memory')) return limits
+  return [...limits, { type: 'memory', value: String(mib), defaultValue: '', maxValue: '' }]
+}
 
 /** Raises the memory limit for each process of a session to what its IDE needs to start. */
 export function withRoomForIde(enforcement: Enforcement, tags: readonly string[]): Enforcement {

@@ -25,7 +25,7 @@ import type { JobAccounts } from '../kit/job-accounts.ts'
 import { oomScore, oomVariable } from './oom-scores.ts'
 import { drainKind } from './output-drain.ts'
 import type { PamSessions } from './pam-sessions.ts'
-import { unenforcedMessage, withRoomForIde } from './enforcement.ts'
+import { unenforcedMessage, withDefaultMemory, withRoomForIde } from './enforcement.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
 /** A short id in lower case, because it is part of a socket's path. */
@@ -45,6 +45,8 @@ export interface JobStartDeps {
   readonly gpus?: GpuAssignments | undefined
   /** Without it, jobs cannot run in images. Only root can run them. */
   readonly images?: ImageSettings | undefined
+  /** The memory limit of jobs that have none. Only a cgroup applies it. */
+  readonly defaultMemoryMib?: number | undefined
   readonly log: Log
 }
 
@@ -70,14 +72,18 @@ export class JobSubmission {
     refuseUnsupported({ ...submitted, container: images ? undefined : container })
     const image = images && container ? await findJobImage(container.image, images) : undefined
     const program = submittedProgram(submitted)
-    const { resourceLimits } = submitted
+    const resourceLimits = withDefaultMemory(submitted.resourceLimits, this.#deps.defaultMemoryMib)
+    const hasDefaultMemory = resourceLimits !== submitted.resourceLimits
     const limits = readLimits(gpus ? withoutGpus(resourceLimits) : resourceLimits)
     await gpus?.checkCards(resourceLimits)
     const chosen = gpus?.choose(resourceLimits) ?? []
     const id = newId()
     const place = places.choose(submitted.tags)
     const { directories } = place
-    const record = { ...newRecord(id, submitted, account), ...(image && { image: image.name }) }
+    const record = {
+      ...newRecord(id, { ...submitted, resourceLimits }, account),
+      ...(image && { image: image.name }),
+    }
     const owner = ownUid === 0 ? account : null
     const score = oomScore(submitted.tags)
     const command = (enforcement: Enforcement) =>
@@ -110,7 +116,7 @@ export class JobSubmission {
       directory = JobDirectory.create(place.path, record, owner)
       directory.provideInput(submitted.stdin, owner)
       directory.join(unit?.folders() ?? [], unit?.stoppingFile)
-      const enforcement = this.#enforce(id, limits)
+      const enforcement = this.#enforce(id, limits, { hasDefaultMemory })
       directory.limit(withRoomForIde(enforcement, submitted.tags))
       directory.track(tracking.create(id))
       gpus?.give(id, chosen, directory)
@@ -140,14 +146,16 @@ export class JobSubmission {
    * Applies limits with cgroups. Other limits apply to each process separately, except for the number of processors,
    * which stays unlimited.
    */
-  #enforce(id: string, limits: Limits): Enforcement {
+  #enforce(id: string, limits: Limits, { hasDefaultMemory = false }): Enforcement {
     try {
       const { folders, remaining } = this.#deps.cgroups.create(id, limits)
       this.#warnRemaining(id, remaining)
       return { cgroups: folders, remaining }
     } catch (error) {
       this.#warnRemaining(id, limits, error)
-      return { cgroups: [], remaining: limits }
+      // A limit for each process counts reserved memory, so a default would break programs that fit.
+      const memoryBytes = hasDefaultMemory ? null : limits.memoryBytes
+      return { cgroups: [], remaining: { ...limits, memoryBytes } }
     }
   }
 

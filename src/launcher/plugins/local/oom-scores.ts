@@ -1,6 +1,5 @@
 // Decides what the kernel kills first if memory runs out. A point of oom_score_adj counts as a thousandth of that memory.
-import { totalmem } from 'node:os'
-import { constrainedMemory } from 'node:process'
+import { serverMemory } from '../../../system/linux/memory-shares.ts'
 import { ownOomScore } from '../../../system/linux/oom-score.ts'
 import type { Limits } from '../kit/job-record.ts'
 
@@ -38,8 +37,4 @@ export function oomVariable(
 
 function idePoints(memoryBytes: number): number {
   return Math.ceil((WHOLE_MEMORY * IDE_BYTES) / memoryBytes)
-}
-
-function serverMemory(): number {
-  return Math.min(totalmem(), constrainedMemory() || Infinity)
 }

@@ -1,5 +1,6 @@
 import { hostname, networkInterfaces } from 'node:os'
 import { geteuid } from 'node:process'
+import { serverMemory, shareMemory } from '../../../system/linux/memory-shares.ts'
 import { GPU_LIMIT } from '../../service/job.ts'
 import type { RequestOf } from '../../service/plugin-requests.ts'
 import { RESPONSE } from '../../service/protocol.ts'
@@ -115,9 +116,13 @@ function localJobs(
 ): LocalJobs {
   const { log, scratchPath, unitCgroupFile: unit } = options
   const ownUid = geteuid?.() ?? -1
+  const places = ownCgroupPaths(unit)
+  // Without a limit, one of several users could make the kernel kill the programs of the others.
+  const needsDefault = ownUid === 0 && options.user === undefined && places?.memory !== undefined
   return new LocalJobs({
     scratchPath,
     ownUid,
+    defaultMemoryMib: needsDefault ? shareMemory(serverMemory() / 2 ** 20).eachMib : undefined,
     accounts: new JobAccounts({
       ownUid,
       onlyUser: options.user,
@@ -125,7 +130,7 @@ function localJobs(
       serverUser: options.serverUser,
     }),
     cgroups: new JobCgroups({
-      places: ownCgroupPaths(unit),
+      places,
       name: cgroupOfScratch(scratchPath),
     }),
     tracking: new TrackingCgroups({ place: ownTrackingCgroup(unit), scratchPath, log }),
