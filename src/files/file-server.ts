@@ -8,6 +8,7 @@ import { createFolder, renameFile } from './changes.ts'
 import { type ContentQuery, openContent } from './file-content.ts'
 import { archiveFolder } from './folder-archive.ts'
 import { FolderListing } from './folder-listing.ts'
+import { closeHome } from './home-access.ts'
 import type {
   FolderQuery,
   Paths,
@@ -60,6 +61,7 @@ export function fileServer(deps: FileServerDeps): Server {
   let holders = 0
   const operations: Readonly<Record<string, HttpResponse>> = {
     list: json((ask: FolderQuery) => listing.list(ask)),
+    'close-home': json(() => closeHome(home)),
     'create-folder': json(createFolder),
     rename: json(async (ask: { readonly path: string; readonly name: string }) => {
       const renamed = await renameFile(ask)

@@ -3,6 +3,7 @@ import { access, lstat, readdir, stat } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { AtelierError, systemCode } from '../errors.ts'
+import { isOpenHome } from './home-access.ts'
 import { nameFilter } from './name-filter.ts'
 import { otherDisk } from './other-disk.ts'
 import { type Bytes, onDisk, readPath, shownText, writePath } from './path-text.ts'
@@ -60,6 +61,7 @@ export class FolderListing {
       trail: trailOf(folder),
       writable: await canWrite(folder),
       disk: await otherDisk(folder, this.#home),
+      ...(folder === this.#home && (await isOpenHome(folder)) && { isOpenHome: true }),
       total: names.length,
       more: query.offset + query.limit < names.length,
       entries,

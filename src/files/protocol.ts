@@ -36,6 +36,8 @@ export interface FolderPage {
   readonly writable: boolean
   /** In bytes, if the folder is on another disk than the home. */
   readonly disk?: { readonly used: number; readonly free: number } | undefined
+  /** True if the folder is the user's home, and other accounts can enter it. */
+  readonly isOpenHome?: boolean | undefined
   readonly total: number
   readonly more: boolean
   readonly entries: readonly FileEntry[]

@@ -12,6 +12,7 @@ import { databaseRestartStep } from './steps/database-restart.ts'
 import { databaseStep } from './steps/database.ts'
 import { doctorStep, quickChecks } from './steps/doctor.ts'
 import { foldersStep } from './steps/folders.ts'
+import { homesStep } from './steps/homes.ts'
 import { idesStep } from './steps/ides.ts'
 import { joinStep } from './steps/join.ts'
 import { nginxStep } from './steps/nginx.ts'
@@ -35,6 +36,7 @@ const STEPS: readonly ((context: StepContext) => Step | undefined)[] = [
   databaseStep,
   configurationStep,
   foldersStep,
+  homesStep,
   adminAccountStep,
   adminGroupStep,
   restoreStep,

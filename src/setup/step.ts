@@ -14,6 +14,8 @@ export interface SetupRequest {
   >
   /** Random values, for the secrets that do not exist yet. */
   readonly random: { readonly password: string; readonly clusterKey: string }
+  /** Whether to close the homes that other users can enter; undefined if this run has not asked. */
+  readonly closesHomes?: boolean | undefined
   /** The file to write for further nodes. */
   readonly siteFile?: string | undefined
   /** A file of "atelier ide pack". */

@@ -101,6 +101,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     const folder = await dataDirectory(t)
     // The account of the sessions may be another one.
     chmodSync(folder, 0o777)
+    await call('closeHome')
     await call('createFolder', { body: { folder, name: 'new' } })
     t.equal((await call('createFolder', { body: { folder, name: 'new' } })).status, 409)
     const upload = { id: 'abcdefgh', query: `?folder=${folder}&name=a.txt` }

@@ -10,6 +10,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'e2e/full-disk': ['mounts'],
   'e2e/ides/jupyterlab': ['r'],
   'e2e/other-users': ['accounts'],
+  'e2e/private-defaults': ['accounts'],
   'e2e/privileges': ['accounts'],
   'e2e/shared-apps': ['accounts'],
   'e2e/sign-in': ['accounts'],

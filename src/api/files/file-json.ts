@@ -30,6 +30,10 @@ export const folderResponse = z
       .object({ used: size, free: size })
       .optional()
       .describe('Only if the folder is on another disk than your home directory.'),
+    isOpenHome: z
+      .boolean()
+      .optional()
+      .describe('True if the folder is your home directory, and other users can enter it.'),
     total: z.int().describe('The number of matching entries.'),
     more: z.boolean().describe('True if entries follow after this page.'),
     entries: z.array(

@@ -20,6 +20,11 @@ export interface FileDeps {
   readonly fileServers: Pick<FileServers, 'request' | 'open'>
 }
 
+interface HomeDeps {
+  /** False if no other user sees a home, as with one account or in pods. */
+  readonly sharesHomes: boolean
+}
+
 const MAX_ENTRIES = 2000
 
 const yesOrNo = z.enum(['true', 'false'])
@@ -55,6 +60,16 @@ const createFolder = {
   }),
   errors: ENTRY_ERRORS,
   responses: { 201: { description: 'The folder.', body: namedPathResponse } },
+} as const
+
+const closeHome = {
+  id: 'closeHome',
+  method: 'post',
+  path: '/files/close-home',
+  summary: 'Close your home directory to other users',
+  description: 'It changes only the mode of the directory itself, which protects all files in it.',
+  errors: ['FILE_CLOSED', 'LAUNCHER_UNAVAILABLE'],
+  responses: { 204: { description: 'The home directory is closed.' } },
 } as const
 
 const renameFile = {
@@ -153,16 +168,21 @@ interface PathsRequest {
 }
 
 /** Lists and changes files with the permissions of the user's account. */
-export function fileRoutes(api: Api, deps: FileDeps & AuditedDeps): void {
-  const { fileServers } = deps
+export function fileRoutes(api: Api, deps: FileDeps & AuditedDeps & HomeDeps): void {
+  const { fileServers, sharesHomes } = deps
   api.add('read', listFiles, async ({ user, query }) => {
     const ask = {
       ...query,
       descending: query.descending === 'true',
       hidden: query.hidden === 'true',
     }
-    const body = await fileServers.request(user, folderResponse, { operation: 'list', ask })
-    return { status: 200, body }
+    const request = { operation: 'list', ask }
+    const { isOpenHome, ...folder } = await fileServers.request(user, folderResponse, request)
+    return { status: 200, body: { ...folder, ...(sharesHomes && isOpenHome && { isOpenHome }) } }
+  })
+  api.add('files', closeHome, async ({ user }) => {
+    if (sharesHomes) await fileServers.request(user, z.null(), { operation: 'close-home', ask: {} })
+    return { status: 204 }
   })
   api.add('files', createFolder, async ({ user, body: ask }) => {
     const request = { operation: 'create-folder', ask }

@@ -51,6 +51,10 @@ export function setupCommand(context: CliContext): Command {
     .option('--acme-server <url>', "the directory of that authority (default: Let's Encrypt)")
     .option('--database-url-file <file>', 'a file with the URL of your own Postgres database')
     .option('--homes <directory>', 'the directory of the homes (default: /home)')
+    .option(
+      '--close-homes <answer>',
+      'yes closes existing homes to other users, and no leaves them',
+    )
     .option('--ides <names>', 'the IDEs to install, separated by commas (default: all)')
     .option('--ides-file <file>', 'install the IDEs from a file of "atelier ide pack"')
     .option('--settings <file>', 'a TOML file with further settings for the configuration')

@@ -15,10 +15,12 @@ import {
 import { PATHS } from '../../setup/paths.ts'
 import type { PlanInput, SetupRequest } from '../../setup/step.ts'
 import { createsAdmin } from '../../setup/steps/administrator.ts'
+import { findOpenHomes, hasDecidedHomes } from '../../setup/steps/homes.ts'
 import { type Questions, readSecret, readTextFile } from './questions.ts'
 
 type Known = Pick<PlanInput, 'server' | 'record' | 'origin'>
 
+const NAMED_HOMES = 5
 const OPENID_FLAGS = ['issuer', 'clientId', 'clientSecretFile', 'groups', 'adminGroup'] as const
 
 /** Returns the answers for this run. Options win over those of an earlier run, a site file or a backup. */
@@ -178,6 +180,23 @@ async function collectCertificate(
       earlier: before?.keyFile,
     }),
   }
+}
+
+/** Offers once to close the homes that other users can enter. Without a terminal, only the option changes them. */
+export async function askToCloseHomes(
+  questions: Questions,
+  { homes }: Answers,
+  known: Known,
+): Promise<boolean | undefined> {
+  const parse = (text: string) => parseChoice(text, ['yes', 'no', 'y', 'n']).startsWith('y')
+  const chosen = questions.option('closeHomes', parse)
+  const mayAsk = questions.hasTerminal && known.origin.kind !== 'join' && !hasDecidedHomes(known)
+  if (chosen !== undefined || !mayAsk) return chosen
+  const owners = findOpenHomes(known, homes).map(({ owner }) => owner)
+  if (owners.length === 0) return undefined
+  const more = owners.length > NAMED_HOMES ? ` and ${owners.length - NAMED_HOMES} more` : ''
+  const text = `Other users can read the homes of ${owners.slice(0, NAMED_HOMES).join(', ')}${more}. Close them? (yes or no)`
+  return questions.answer('closeHomes', { text, parse, standard: 'yes' })
 }
 
 /** Returns the secrets that this run needs. A dry run asks for none. */

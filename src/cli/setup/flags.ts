@@ -15,6 +15,7 @@ type TextFlag =
   | 'acmeServer'
   | 'databaseUrlFile'
   | 'homes'
+  | 'closeHomes'
   | 'ides'
   | 'idesFile'
   | 'settings'

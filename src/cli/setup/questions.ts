@@ -54,6 +54,10 @@ export class Questions {
     this.#terminal = terminal
   }
 
+  get hasTerminal(): boolean {
+    return this.#terminal !== undefined
+  }
+
   /** Returns the value of an option, if it is given. */
   option<T>(name: FlagName, parse: (text: string) => T): T | undefined {
     const text = this.flags[name]

@@ -20,7 +20,7 @@ import { ProcessLock } from '../../system/process-lock.ts'
 import { proxyVariables } from '../../system/proxy-variables.ts'
 import type { CliContext } from '../context.ts'
 import { CommandFailure } from '../failure.ts'
-import { collectAnswers, collectSecrets } from './collect-answers.ts'
+import { askToCloseHomes, collectAnswers, collectSecrets } from './collect-answers.ts'
 import type { SetupFlags } from './flags.ts'
 import { findTerminal, Questions, readTextFile } from './questions.ts'
 
@@ -130,12 +130,14 @@ async function collectInput(
   if (problem !== undefined) throw refusal([problem])
   const questions = new Questions(flags, findTerminal(context))
   const answers = await collectAnswers(questions, known)
+  const closesHomes = await askToCloseHomes(questions, answers, known)
   const secrets = await collectSecrets(questions, answers, known)
   return {
     ...known,
     ...(await readSurroundings(answers.site, findRemoteUrl({ ...known, answers, secrets }))),
     answers,
     secrets,
+    closesHomes,
     random: {
       password: randomBytes(20).toString('hex'),
       clusterKey: randomBytes(32).toString('base64'),

@@ -54,6 +54,7 @@ import { mailQueue } from './users/mail-queue.ts'
 import { teamFolders } from './users/team-folders.ts'
 import { accountProgram } from './users/account-program.ts'
 import { assignedAccounts } from './users/assigned-accounts.ts'
+import { openHomes } from './users/open-homes.ts'
 import { pamService } from './users/pam-service.ts'
 import { quotas } from './users/quotas.ts'
 import { signIn } from './users/sign-in.ts'
@@ -100,6 +101,7 @@ export const SUITE: readonly Check[] = [
   signIn,
   homeMarker,
   home,
+  openHomes,
   quotas,
   umask,
   jobOutput,

@@ -107,7 +107,7 @@ export async function ensureAccount(
   if (found) return { account: found, made: false }
   const options =
     purpose === 'sessions'
-      ? ['--create-home', '--shell', '/bin/bash']
+      ? ['--create-home', '--key', 'HOME_MODE=0700', '--shell', '/bin/bash']
       : ['--no-create-home', '--home-dir', '/nonexistent', '--shell', '/usr/sbin/nologin']
   // Two concurrent calls could both create the account, with different uids. All Ateliers of the server share this
   // lock.

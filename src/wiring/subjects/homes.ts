@@ -9,6 +9,8 @@ import type { Audit } from '../../audit/audit-event.ts'
 import type { Clients } from '../../auth/clients.ts'
 import { agentKey } from '../../auth/credentials.ts'
 import type { UserAccess } from '../../auth/users/user-access.ts'
+import { clustersOfType, defaultCluster } from '../../config/launcher-clusters.ts'
+import { isMultiUser } from '../../config/session-users.ts'
 import { AtelierError } from '../../errors.ts'
 import type { RunAs } from '../../ides/environments/versions.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
@@ -46,12 +48,15 @@ export type HomesSubject = ReturnType<typeof wireHomes>
 export function wireHomes(opened: OpenedNode, deps: HomesDeps) {
   const { audit, clientOf } = deps
   const { fileServers, runner, usesHelpers, tasks } = homeAccess(opened, deps)
+  const { config } = opened.live
+  const isInPods = clustersOfType(config, 'kubernetes').includes(defaultCluster(config))
+  const sharesHomes = isMultiUser(config) && !(usesHelpers && isInPods)
   return {
     fileServers,
     runner,
     usesHelpers,
     routes(api: Api) {
-      fileRoutes(api, { fileServers, audit, clientOf })
+      fileRoutes(api, { fileServers, audit, clientOf, sharesHomes })
       fileVersionRoutes(api, { fileServers, historyMib: opened.live.config.ides.history_mib })
       transferRoutes(api, { fileServers, audit, clientOf })
     },

@@ -20,7 +20,7 @@ const TROUBLES: Readonly<Record<string, readonly [says: string, mend: string]>> 
   ],
   missing: [
     'The home directory HOME of NAME does not exist.',
-    'Mount the home directories on this server, or create it: mkhomedir_helper NAME',
+    'Mount the home directories on this server, or create it: mkhomedir_helper NAME 077',
   ],
   'no-folder': [
     'The home directory HOME of NAME is not a folder.',

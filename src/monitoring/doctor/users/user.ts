@@ -17,7 +17,7 @@ export const user: Check = {
     if (context.user !== undefined && (await findAccount(context.user)) === undefined) {
       return failed(
         `The account ${context.user} does not exist on this server.`,
-        'Create it with useradd, or check the name service (LDAP, SSSD): getent passwd NAME',
+        'Create it with useradd --create-home --key HOME_MODE=0700, or check the name service (LDAP, SSSD): getent passwd NAME',
       )
     }
     const { name, uid } = await accountLookedAt(context)

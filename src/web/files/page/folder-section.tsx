@@ -34,6 +34,7 @@ import { EntryGrid, type VisibleRange } from './entry-grid.tsx'
 import { EntryMenu } from './entry-menu.tsx'
 import { type ListChoice, PAGE_ENTRIES, useFolderPages } from './folder-query.ts'
 import { NameDialog, type Naming } from './name-dialog.tsx'
+import { OpenHome } from './open-home.tsx'
 import styles from './page.module.css'
 import { RelocateDialog, type Relocating } from './relocate-dialog.tsx'
 import { Trail } from './trail.tsx'
@@ -161,6 +162,7 @@ export function FolderSection({
         </SmallButton>
       </div>
       <FolderDisk folder={folder} />
+      <OpenHome folder={folder} />
       <div className={styles['tools']}>
         <SearchField
           label="Filter this folder"
