@@ -99,7 +99,12 @@ const INSTALLATIONS: Readonly<Record<string, object>> = {
     extraVolumeMounts: [{ name: 'more', mountPath: '/more' }],
   },
   'a site behind Traefik with its own service account': {
-    ingress: { enabled: true, host: 'workbench.example.com', controller: 'traefik' },
+    ingress: {
+      enabled: true,
+      host: 'workbench.example.com',
+      controller: 'traefik',
+      allowHttp: true,
+    },
     serviceAccount: { existingName: 'mine' },
     externalDatabase: { url: 'postgres://atelier:secret@db.example.com/atelier' },
   },
