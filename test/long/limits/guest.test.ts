@@ -32,6 +32,8 @@ const server = await debian13(t, {
 auth.admin_group = "unlimited"
 images.binds = ["/srv"]
 sessions.start_timeout_seconds = 300
+[limits.unlimited]
+memory_mib = 100000
 [apps.web]
 command = 'exec python3 -m http.server --bind 127.0.0.1 $ATELIER_PORT'
 ${Object.entries(LIMITS)

@@ -118,7 +118,8 @@ function localJobs(
   const ownUid = geteuid?.() ?? -1
   const places = ownCgroupPaths(unit)
   // Without a limit, one of several users could make the kernel kill the programs of the others.
-  const needsDefault = ownUid === 0 && options.user === undefined && places?.memory !== undefined
+  const needsDefault =
+    ownUid === 0 && options.user === undefined && !unenforcedLimits(places).includes('memory')
   return new LocalJobs({
     scratchPath,
     ownUid,
