@@ -158,6 +158,14 @@ export const ERRORS = {
     message: 'This session has ended. Start it again to continue.',
   },
   SSH_CONNECTION_ENDED: { status: 410, message: 'The session has closed this SSH connection.' },
+  STATE_CHANGED: {
+    status: 409,
+    message: 'This has changed since you saw it, so nothing was done. Check it and try again.',
+  },
+  SESSION_NOT_ENDED: {
+    status: 409,
+    message: 'This session has not ended. Stop it before you remove it.',
+  },
   PRECONDITION_FAILED: {
     status: 412,
     message: 'The session has changed: its version does not match If-Match. Read it again.',

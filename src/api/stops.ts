@@ -2,36 +2,46 @@ import { AtelierError } from '../errors.ts'
 import type { Jobs } from '../jobs/jobs.ts'
 import type { WorkbenchJob } from '../jobs/workbench-job.ts'
 import type { Stopper } from '../sessions/lost-sentences.ts'
-import { isFinal, type Session } from '../sessions/session.ts'
+import type { Session } from '../sessions/session.ts'
 import type { Precondition, Sessions } from '../sessions/sessions.ts'
 import { isByRole } from './others.ts'
 import type { SignedIn } from './sign-in/signed-in.ts'
 
 // Routes stop work only by these functions, so that the audit log names the actor. The entry of the end has none.
 
-/** Stops a session, or removes one that has ended and returns undefined. Throws like `Sessions.stopSession`. */
+/** Stops a session. Throws like `Sessions.stopSession`. */
 export async function stopSessionFor(
   request: SignedIn,
   sessions: Pick<Sessions, 'stopSession'>,
-  session: Session,
+  { id, user, name, version }: Session,
   { force, only }: { readonly force: boolean; readonly only?: Precondition | undefined },
-): Promise<Session | undefined> {
-  const { id, user, name } = session
-  const by = stopperOf(request, user)
-  const stopped = await sessions.stopSession(user, id, { force, by }, (current) => {
-    // A removal deletes the saved workspace.
-    if (isFinal(current.state) && isByRole(request, current)) {
-      const message = 'This session has ended. Only its owner and administrators can remove it.'
-      throw new AtelierError('ADMINISTRATORS_ONLY', message)
-    }
-    return only?.(current) ?? true
-  })
-  const details = { session: id, name }
-  if (stopped === undefined) request.record?.({ action: 'session.removed', user, details })
-  else if (stopped.version !== session.version) {
-    request.record?.({ action: 'session.stopped', user, details: { ...details, force } })
+): Promise<Session> {
+  const stopped = await sessions.stopSession(
+    user,
+    id,
+    { force, by: stopperOf(request, user) },
+    only,
+  )
+  if (stopped.version !== version) {
+    request.record?.({ action: 'session.stopped', user, details: { session: id, name, force } })
   }
   return stopped
+}
+
+/** Removes a session that has ended. Throws like `Sessions.removeSession`. */
+export async function removeSessionFor(
+  request: SignedIn,
+  sessions: Pick<Sessions, 'removeSession'>,
+  session: Session,
+  only: Precondition | undefined,
+): Promise<void> {
+  const { id, user, name } = session
+  if (isByRole(request, session)) {
+    const message = 'This session has ended. Only its owner and administrators can remove it.'
+    throw new AtelierError('ADMINISTRATORS_ONLY', message)
+  }
+  await sessions.removeSession(user, id, only)
+  request.record?.({ action: 'session.removed', user, details: { session: id, name } })
 }
 
 /** Stops a job. Throws like `Jobs.stopJob`. */

@@ -203,8 +203,18 @@ export async function stopSession(
   const sessions = await ownSessions(context, options)
   const session = await sessions.find(wanted, options.ofUser)
   const stopped = await sessions.stop(session, options.force === true)
-  const text = `${session.id}  ${stopped === undefined ? 'removed' : stopped.state}`
-  print(context, options, { text, json: stopped ?? { id: session.id, state: null } })
+  print(context, options, { text: `${session.id}  ${stopped.state}`, json: stopped })
+}
+
+export async function removeSession(
+  context: CliContext,
+  wanted: string,
+  options: Options & Pick<StopOptions, 'ofUser'>,
+): Promise<void> {
+  const sessions = await ownSessions(context, options)
+  const session = await sessions.find(wanted, options.ofUser)
+  await sessions.remove(session)
+  print(context, options, { text: `${session.id}  removed`, json: { id: session.id, state: null } })
 }
 
 export async function showPorts(

@@ -11,7 +11,7 @@ interface KeepHistoryDeps {
   readonly samples: Pick<SampleStore, 'thin' | 'prune'>
   readonly history: Pick<HistoryStore, 'prune'>
   readonly sessions: Pick<SessionStore, 'prune'>
-  /** Deletes what a removed session has left in its owner's home directory. */
+  /** Moves what a removed session has saved to its owner's bin. */
   readonly removeState: (session: Session) => Promise<void>
   /** Returns how many days the history is kept. */
   readonly days: () => number

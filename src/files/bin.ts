@@ -15,14 +15,20 @@ import {
 } from './path-text.ts'
 import { exists, moveTo, removeTree } from './changes.ts'
 import { describeEntry } from './folder-listing.ts'
+import { nameFilter } from './name-filter.ts'
 import { about, problemWith, type Verb } from './problems.ts'
-import type { BinEntry, Moved, Paths, Removal } from './protocol.ts'
+import type { BinEntry, BinPage, BinQuery, Erasure, Moved, Paths, Removal } from './protocol.ts'
 import { makeFolderIn, share, type Shared, findSharedFolder, within } from './shared-folder.ts'
 
 /** Names in the bin are shortened to this, because the name of the file about them is longer. */
 const NAME_BYTES = 200
-/** How many entries of a bin are listed. */
+/** How many entries a node of release 0.5.0 gets, which asks for no page. */
 const MAX_ENTRIES = 1000
+/** How many files about entries are open at once. */
+const READ_AT_ONCE = 100
+/** The key with the exact time of a removal, because DeletionDate has only seconds and no time zone. */
+const EXACT_TIME = 'X-Atelier-Time'
+const LABEL = 'X-Atelier-Label'
 const STICKY = 0o1000
 const INFO = '.trashinfo'
 
@@ -55,8 +61,13 @@ export class FileBin {
     return forEachPath(paths, 'remove', (path) => (forGood ? this.#delete(path) : this.put(path)))
   }
 
+  /** Returns the entries of a page. */
+  async list(query: BinQuery): Promise<readonly BinEntry[]> {
+    return (await this.page(query)).items
+  }
+
   /** Lists the bin of a folder's team or else of the home, and that of its file system, the last removed entry first. */
-  async list({ near }: { readonly near?: string | undefined }): Promise<readonly BinEntry[]> {
+  async page({ near, offset = 0, limit = MAX_ENTRIES, filter = '' }: BinQuery): Promise<BinPage> {
     const folder = near === undefined ? undefined : readPath(near)
     const shared = folder === undefined ? undefined : await findSharedFolder(folder)
     const bins = [shared === undefined ? this.#home : posix.join(shared.top, TEAM_BIN)]
@@ -65,12 +76,28 @@ export class FileBin {
       if (other !== undefined && other.path !== this.#home) bins.push(other.path)
     }
     const lists = await Promise.all(bins.map((bin) => entriesOf(bin)))
-    return lists.flat().toSorted((a, b) => (a.removedAt > b.removedAt ? -1 : 1))
+    const matches = nameFilter(filter)
+    const all = lists
+      .flat()
+      .filter(({ name, from }) => matches(name) || matches(shownText(from)))
+      .toSorted(newestFirst)
+    const items = await Promise.all(all.slice(offset, offset + limit).map(toBinEntry))
+    return { items, total: all.length }
   }
 
   /** Moves entries of the bin back. */
   async restore({ paths }: Paths): Promise<readonly Moved[]> {
-    return forEachPath(paths, 'restore', takeBack)
+    return forEachPath(paths, 'restore', (path) => takeBack(path))
+  }
+
+  /** Returns where an entry of the bin was. Throws FILE_NOT_FOUND. */
+  async earlierPath(path: Bytes): Promise<Bytes> {
+    return (await infoOf(path)).from
+  }
+
+  /** Moves an entry of the bin to another path than it had. */
+  async restoreTo(path: Bytes, target: Bytes): Promise<void> {
+    await takeBack(path, target)
   }
 
   /** Moves what is at a path to the bin, and then calls `put`. If that fails, the old entry comes back. */
@@ -85,17 +112,22 @@ export class FileBin {
   }
 
   /** Deletes entries of the bin for good. */
-  async erase({ paths }: Paths): Promise<readonly Moved[]> {
+  async erase({ paths, removedUntil }: Erasure): Promise<readonly Moved[]> {
     return forEachPath(paths, 'remove', async (path) => {
-      const { info, shared } = await infoOf(path)
+      const { info, shared, from, removedAt } = await infoOf(path)
+      // A later removal gets the path of an entry that has left the bin.
+      if (removedUntil !== undefined && Date.parse(removedAt) > Date.parse(removedUntil)) {
+        const message = `${shownText(from)} was removed after you saw the bin, so it stays there.`
+        throw new AtelierError('FILE_EXISTS', message)
+      }
       if (await exists(path)) await about(path, 'remove', () => within(shared, path, removeTree))
       await unlink(onDisk(info)).catch(() => undefined)
       return null
     })
   }
 
-  /** Moves one entry to its bin, and returns its path there. */
-  async put(path: Bytes): Promise<Bytes> {
+  /** Moves one entry to its bin, and returns its path there. `label` names it in the bin, instead of its own name. */
+  async put(path: Bytes, label?: Bytes): Promise<Bytes> {
     await about(path, 'access', () => lstat(onDisk(path)))
     const folder = posix.dirname(path)
     const bin = (await sharedBinOf(folder)) ?? (await this.#findBin(folder, { create: true }))
@@ -105,7 +137,8 @@ export class FileBin {
       throw new AtelierError('FILE_CLOSED', message)
     }
     const from = bin.path === this.#home ? path : posix.relative(bin.top, own)
-    const { name, info } = await reserve(bin.path, posix.basename(path), infoText(from)).catch(
+    const text = infoText(from, label)
+    const { name, info } = await reserve(bin.path, posix.basename(path), text).catch(
       (error: unknown) => {
         if (!(error instanceof AtelierError) || error.code !== 'DISK_FULL') throw error
         const message = `The bin cannot take ${shownText(path)}, because the disk or your quota is full.`
@@ -172,9 +205,10 @@ async function sharedBinOf(folder: Bytes): Promise<Bin | undefined> {
   return { path, top: shared.top, shared }
 }
 
-/** Moves an entry of the bin to where it was, and returns that path. */
-async function takeBack(path: Bytes): Promise<Bytes> {
-  const { info, from, shared } = await infoOf(path)
+/** Moves an entry of the bin to `target` or else to where it was, and returns that path. */
+async function takeBack(path: Bytes, target?: Bytes): Promise<Bytes> {
+  const { info, shared, from: earlier } = await infoOf(path)
+  const from = target ?? earlier
   await about(from, 'restore', async () => {
     await makeFolderIn(shared, posix.dirname(from))
     await within(shared, path, (entry) => within(shared, from, (to) => moveTo(entry, to)))
@@ -233,10 +267,12 @@ async function reserve(
 }
 
 /** The specification wants the local time, without its zone. */
-function infoText(from: Bytes): string {
+function infoText(from: Bytes, label: Bytes | undefined): string {
   const now = new Date()
   const local = new Date(now.getTime() - now.getTimezoneOffset() * 60_000)
-  return `[Trash Info]\nPath=${encoded(from)}\nDeletionDate=${local.toISOString().slice(0, 19)}\n`
+  const standard = `[Trash Info]\nPath=${encoded(from)}\nDeletionDate=${local.toISOString().slice(0, 19)}\n`
+  const named = label === undefined ? '' : `${LABEL}=${encoded(label)}\n`
+  return `${standard}${EXACT_TIME}=${now.toISOString()}\n${named}`
 }
 
 function encoded(path: Bytes): string {
@@ -268,27 +304,42 @@ async function infoOf(path: Bytes) {
     throw new AtelierError('FILE_NOT_FOUND', `${shownText(path)} is not in your bin.`)
   }
   const top = posix.dirname(/^\d+$/.test(posix.basename(bin)) ? posix.dirname(bin) : bin)
-  const at = new Date(/^DeletionDate=(\S+)$/m.exec(text)?.[1] ?? '')
+  const valueOf = (key: string) => new RegExp(`^${key}=(\\S+)$`, 'm').exec(text)?.[1]
+  const at = new Date(valueOf(EXACT_TIME) ?? valueOf('DeletionDate') ?? '')
   const removedAt = (Number.isNaN(at.getTime()) ? new Date(0) : at).toISOString()
   const shared =
     posix.basename(bin) === TEAM_BIN ? { top: await realPath(top), others: 0 } : undefined
-  return { info, from: posix.resolve(top, decoded(from)), removedAt, shared }
+  const earlier = posix.resolve(top, decoded(from))
+  const label = valueOf(LABEL)
+  const name = shownText(label === undefined ? posix.basename(earlier) : decoded(label))
+  return { path, name, info, from: earlier, removedAt, shared }
 }
 
-async function entriesOf(bin: Bytes): Promise<readonly BinEntry[]> {
+type EntryInfo = Awaited<ReturnType<typeof infoOf>>
+
+async function entriesOf(bin: Bytes): Promise<readonly EntryInfo[]> {
   const files = posix.join(bin, 'files')
   const names = await readdir(onDisk(files), 'latin1').catch(() => [])
-  const entries = await Promise.all(
-    names.slice(0, MAX_ENTRIES).map(async (name) => {
-      const known = await infoOf(posix.join(files, name)).catch(() => undefined)
-      if (known === undefined) return []
-      const { kind, size, path } = await describeEntry(files, name)
-      const { from, removedAt } = known
-      const shown = shownText(posix.basename(from))
-      return [{ name: shown, path, kind, size, from: writePath(from), removedAt }]
-    }),
+  const entries: EntryInfo[] = []
+  for (let start = 0; start < names.length; start += READ_AT_ONCE) {
+    const reads = names
+      .slice(start, start + READ_AT_ONCE)
+      .map((name) => infoOf(posix.join(files, name)).catch(() => []))
+    entries.push(...(await Promise.all(reads)).flat())
+  }
+  return entries
+}
+
+function newestFirst(a: EntryInfo, b: EntryInfo): number {
+  return Date.parse(b.removedAt) - Date.parse(a.removedAt) || (a.path < b.path ? -1 : 1)
+}
+
+async function toBinEntry({ name, from, removedAt, ...entry }: EntryInfo): Promise<BinEntry> {
+  const { kind, size, path } = await describeEntry(
+    posix.dirname(entry.path),
+    posix.basename(entry.path),
   )
-  return entries.flat()
+  return { name, path, kind, size, from: writePath(from), removedAt }
 }
 
 /** Runs an action for each path, and reports each problem instead of stopping at the first one. */

@@ -9,15 +9,19 @@ import { type ContentQuery, openContent } from './file-content.ts'
 import { archiveFolder } from './folder-archive.ts'
 import { FolderListing } from './folder-listing.ts'
 import type {
+  BinQuery,
+  Erasure,
   FolderQuery,
   Paths,
   Relocation,
   Removal,
   Script,
+  SessionRemoval,
   UploadPart,
   UploadLocation,
 } from './protocol.ts'
 import { Relocations } from './relocation.ts'
+import { SavedSessions } from './saved-sessions.ts'
 import { runScript } from './scripts.ts'
 import { Uploads } from './uploads.ts'
 import { VersionStore } from './versions/store.ts'
@@ -53,6 +57,7 @@ export function fileServer(deps: FileServerDeps): Server {
   const { home, dataHome, uid, environment, onUsed, onUnused } = deps
   const listing = new FolderListing({ home })
   const bin = new FileBin({ home, dataHome, uid })
+  const savedSessions = new SavedSessions({ bin, home })
   const uploads = new Uploads({ bin })
   const relocations = new Relocations({ bin, home })
   const store = new VersionStore({ home })
@@ -74,9 +79,16 @@ export function fileServer(deps: FileServerDeps): Server {
     }),
     copy: json((ask: Relocation) => relocations.copy(ask)),
     remove: json((ask: Removal) => bin.remove(ask)),
-    bin: json((ask: { readonly near?: string }) => bin.list(ask)),
+    // Nodes of release 0.5.0 send no limit, and expect only the entries.
+    bin: json((ask: BinQuery) => (ask.limit === undefined ? bin.list(ask) : bin.page(ask))),
     restore: json((ask: Paths) => bin.restore(ask)),
-    erase: json((ask: Paths) => bin.erase(ask)),
+    erase: json((ask: Erasure) => bin.erase(ask)),
+    'saved-sessions': json(() => savedSessions.ids()),
+    'remove-session': json((ask: SessionRemoval) => savedSessions.remove(ask)),
+    'removed-session': json((ask: { readonly path: string }) => savedSessions.settingsOf(ask)),
+    'restore-session': json((ask: { readonly path: string; readonly id: string }) =>
+      savedSessions.restore(ask),
+    ),
     'versioned-files': json(() => versions.files()),
     versions: json((ask: { readonly path: string }) => versions.of(ask)),
     'copy-version': json((ask: Parameters<Versions['copy']>[0]) => versions.copy(ask)),

@@ -79,6 +79,36 @@ export interface BinEntry extends NamedPath {
   readonly removedAt: string
 }
 
+/** A page of the bin to list. */
+export interface BinQuery {
+  /** A folder that may have another bin than the home. */
+  readonly near?: string | undefined
+  readonly offset?: number
+  readonly limit?: number
+  /** Text that the name or the earlier path must contain. */
+  readonly filter?: string
+}
+
+export interface BinPage {
+  readonly items: readonly BinEntry[]
+  /** The number of entries on all pages. */
+  readonly total: number
+}
+
+/** Entries of the bin to delete for good. */
+export interface Erasure extends Paths {
+  /** Entries that were removed after this time stay. */
+  readonly removedUntil?: string | undefined
+}
+
+/** A removed session whose saved state goes to the bin. */
+export interface SessionRemoval {
+  readonly id: string
+  readonly name?: string | null
+  /** What a restore needs to create the session again. */
+  readonly settings?: object
+}
+
 /** Several files or folders. */
 export interface Paths {
   readonly paths: readonly string[]

@@ -135,8 +135,6 @@ export interface Ide {
   savedBytes?(probe: Probe, prefix: string, signal: AbortSignal): Promise<number | null>
   /** Returns whether the IDE holds output that no file can take. Null or missing if the IDE keeps no output. */
   hasUnsavedOutput?(probe: Probe, prefix: string, signal: AbortSignal): Promise<boolean | null>
-  /** Returns the script that deletes what a removed session has left in the home directory. Missing if it leaves nothing big. */
-  removalScript?(sessionId: string): string
   /** Returns whether a user's activity causes this request. Open pages also send requests without any activity. */
   isUse(request: BrowserRequest): boolean
   /** Like `isUse`, for a WebSocket frame. */

@@ -122,13 +122,21 @@ async function largerProfile({ outOfMemory, limits, cluster, options }) {
   }
 }
 
+async function stopRun({ run, version }) {
+  const path = `/sessions/${SESSION}`
+  await ask('POST', `${path}/stop${run ? `?run=${run}` : ''}`).catch((error) => {
+    if (error.code !== 'NOT_FOUND') throw error
+    // A node of release 0.5.0 has only this request. Without the version, it would remove a session that has just ended.
+    return ask('DELETE', path, undefined, { 'if-match': `"${version}"` })
+  })
+}
+
 /** Starts the session with another profile. Stops it first if it runs. */
 async function restartWith(profile) {
   const path = `/sessions/${SESSION}`
   const isOver = ({ state }) => state === 'Stopped' || state === 'Failed'
   const session = await ask('GET', path)
-  // The same request would remove a session that has ended meanwhile.
-  if (!isOver(session)) await ask('DELETE', path, undefined, { 'if-match': `"${session.version}"` })
+  if (!isOver(session)) await stopRun(session)
   while (!isOver(await ask('GET', path)))
     await new Promise((resolve) => setTimeout(resolve, START_LOOK_MS))
   await ask('POST', `${path}/restart`, { profile })
@@ -156,10 +164,21 @@ function stopWarning(session) {
   return { message: `Atelier stops this session at ${time}, ${why}.`, actions: { [KEEP]: keep } }
 }
 
+/** Keeps the session for at least 8 hours, and returns a sentence that says until when. */
 async function keep() {
-  const { keepUntilAtMost } = await ask('GET', `/sessions/${SESSION}`)
+  const { keepUntil, keepUntilAtMost } = await ask('GET', `/sessions/${SESSION}`)
   const until = Math.min(Date.now() + KEEP_MS, Date.parse(keepUntilAtMost))
-  await ask('PUT', `/sessions/${SESSION}/keep`, { until: new Date(until).toISOString() })
+  const body = { until: new Date(until).toISOString() }
+  // A node of release 0.5.0 ignores the query.
+  const isKept = Date.parse(keepUntil) >= until
+  const kept = isKept
+    ? { keepUntil }
+    : await ask('PUT', `/sessions/${SESSION}/keep?onlyLonger=true`, body)
+  const time = new Date(kept.keepUntil).toLocaleString([], {
+    dateStyle: 'full',
+    timeStyle: 'short',
+  })
+  return `Atelier keeps this session until ${time}.`
 }
 
 /** Returns the buttons of a warning by their labels. Each calls `after` when it is done. */

@@ -46,6 +46,8 @@ export interface Deadline {
 export interface DeadlineChange {
   readonly deadline?: Date | null | undefined
   readonly reason?: string | null | undefined
+  /** The change applies only to a node with this `drainVersion`. */
+  readonly seenVersion?: number | undefined
 }
 
 /** A row of the nodes table. Its times are from the database's clock. */
@@ -67,6 +69,8 @@ export interface NodeRow {
   readonly epoch: number
   /** True while the node is draining: it keeps its sessions and gets no new ones. */
   readonly draining: boolean
+  /** Increases with each drain, retirement and undrain; missing before the first. */
+  readonly drainVersion?: number
   /** The deadline of its drain. Until then, it gets the work that no other node accepts. */
   readonly deadline?: Deadline
   /** True if it drains to leave for good. It then accepts no work at all, even with a deadline. */

@@ -83,14 +83,20 @@ export class Nodes {
       const message = `These nodes would still give work to ${name}, so upgrade them first: ${old.map((row) => row.name).join(', ')}.`
       throw new AtelierError('CANNOT_RETIRE', message)
     }
-    const row = await store.retire(name, change)
-    if (row === undefined) throw new AtelierError('NODE_NOT_FOUND')
-    return this.#view(row)
+    return this.#view((await store.retire(name, change)) ?? (await this.#refuseChanged(name)))
   }
 
   /** Ends the drain or retirement: the node gets new sessions again. Throws NODE_NOT_FOUND. */
-  async undrainNode(name: string): Promise<NodeView> {
-    return this.#setDraining(name, false)
+  async undrainNode(name: string, seenVersion?: number): Promise<NodeView> {
+    return this.#setDraining(name, false, { seenVersion })
+  }
+
+  /** Throws STATE_CHANGED if a node has started again since the start that an administrator saw. */
+  async requireStart(name: string, seenStart: string | undefined): Promise<void> {
+    if (seenStart === undefined) return
+    if ((await this.#find(name)).startedAt.getTime() === Date.parse(seenStart)) return
+    const message = `${name} has started again since you saw it, so nothing was done.`
+    throw new AtelierError('STATE_CHANGED', message)
   }
 
   /** Ends the work of a server that is off, so that its sessions start again. Throws NODE_NOT_FOUND and NODE_ONLINE. */
@@ -135,8 +141,14 @@ export class Nodes {
 
   async #setDraining(name: string, draining: boolean, change?: DeadlineChange): Promise<NodeView> {
     const row = await this.#deps.store.setDraining(name, draining, change)
-    if (row === undefined) throw new AtelierError('NODE_NOT_FOUND')
-    return this.#view(row)
+    return this.#view(row ?? (await this.#refuseChanged(name)))
+  }
+
+  /** Throws NODE_NOT_FOUND, or else STATE_CHANGED. */
+  async #refuseChanged(name: string): Promise<never> {
+    await this.#find(name)
+    const message = `The drain of ${name} was changed after you saw it, so nothing was done. Check the node and try again.`
+    throw new AtelierError('STATE_CHANGED', message)
   }
 
   async #find(name: string): Promise<NodeRow> {

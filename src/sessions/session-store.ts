@@ -40,6 +40,9 @@ export type NewSession = Pick<
     readonly origin?: Origin | undefined
   }
 
+/** A session that returns from the bin. */
+export type RestoredSession = Omit<NewSession, 'limits' | 'app' | 'evenIfDrained'>
+
 /** What a session may use in its next run, and how many sessions its user may have. */
 export interface NewGrant extends Pick<
   Session,
@@ -93,6 +96,8 @@ export interface SessionStore {
     once: Idempotency,
     most?: number | null,
   ): Promise<Session | undefined>
+  /** Inserts a session in state Stopped. No limit applies, because it runs only after a restart. */
+  insertStopped(session: RestoredSession): Promise<Session>
   /** Returns the session that this user started with this key within 24 hours. */
   startedWith(user: string, key: string): Promise<EarlierStart | undefined>
   /**

@@ -1,4 +1,4 @@
-import { customAlphabet } from 'nanoid'
+import { setTimeout as delay } from 'node:timers/promises'
 import type { Origin } from '../audit/audit-event.ts'
 import { AtelierError } from '../errors.ts'
 import type { ClusterOptions } from '../launcher/cluster-options.ts'
@@ -12,12 +12,15 @@ import type { SessionCache } from './session-cache.ts'
 import { stoppedBy, type Stopper, stoppedWhileLost } from './lost-sentences.ts'
 import { stopToResume, willResume } from './maintenance-stops.ts'
 import { ATTEMPTS, OnceStarted, SessionRows } from './session-rows.ts'
+import { newSessionId } from './session-id.ts'
 import type { Placement } from './placement.ts'
 import type { IdeName } from '../config/ide-names.ts'
 import { isFinal, type Session } from './session.ts'
 import type { Idempotency, SessionChanges, SessionStore } from './session-store.ts'
 
-const newId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12)
+/** How long a removal waits for the bin, in ms. A slow home finishes the move afterwards. */
+const BIN_WAIT_MS = 3000
+
 /**
  * A condition that the session must meet before a change; otherwise PRECONDITION_FAILED is thrown.
  */
@@ -37,7 +40,7 @@ interface SessionsDeps extends RunGrantDeps {
   /** How long a session can be kept in advance, in ms. */
   readonly maxKeepMs: () => number
   readonly reconcile: (id: string) => void
-  /** Deletes what a removed session has left in its owner's home directory. */
+  /** Moves what a removed session has saved to its owner's bin. */
   readonly removeState?: (session: Session) => Promise<void>
 }
 
@@ -85,6 +88,12 @@ export class Sessions {
     return this.getSession(user, id)
   }
 
+  /** Does the same as `getSession`, but reads the row first, for decisions that must not rest on an outdated cache. */
+  async readSession(user: string, id: string): Promise<Session> {
+    await this.#rows.readAgain(id)
+    return this.getSession(user, id)
+  }
+
   /**
    * Returns the session with this id, of any user. Reads the database if the session is not in
    * memory, because another node may have started it a moment ago.
@@ -127,7 +136,7 @@ export class Sessions {
       this.#deps.reconcile(replayed.id)
       return { session: replayed, replayed: true }
     }
-    const id = newId()
+    const id = newSessionId()
     const { node: named = null, fields = {}, address = '', ...rest } = wanted
     const app = chooseApp(this.#deps.apps(), wanted.ide, fields, address)
     const { most, ...granted } = await grantRun(this.#deps, user, wanted, app)
@@ -180,12 +189,18 @@ export class Sessions {
   /**
    * Keeps a session until the given time regardless of its limits; null applies the limits again.
    * Throws SESSION_ENDED if the session is stopping or has ended, and BAD_REQUEST if the time is in
-   * the past or too far ahead.
+   * the past or too far ahead. With `onlyLonger`, a later time stays.
    */
-  async keepSession(user: string, id: string, until: Date | null): Promise<Session> {
-    return this.#change(user, id, ({ desired, state }) => {
+  async keepSession(
+    user: string,
+    id: string,
+    until: Date | null,
+    { onlyLonger = false } = {},
+  ): Promise<Session> {
+    return this.#change(user, id, ({ desired, state, keepUntil }) => {
       if (desired !== 'running' || isFinal(state)) throw new AtelierError('SESSION_ENDED')
       if (until !== null) checkKeep(until, this.keepUntilAtMost())
+      if (onlyLonger && Number(keepUntil) >= Number(until)) return undefined
       return { keepUntil: until }
     })
   }
@@ -215,34 +230,24 @@ export class Sessions {
   }
 
   /**
-   * Stops a session, or kills it if `force` is set. A session that has already ended is removed,
-   * and undefined is returned. A session on a lost server becomes Stopped at once; if the server
-   * returns, it ends the remaining processes.
+   * Stops a session, or kills it if `force` is set. A session that has ended stays as it is, but does not resume. A
+   * session on a lost server becomes Stopped at once; if the server returns, it ends the remaining processes.
    */
   async stopSession(
     user: string,
     id: string,
     { force, by = 'owner' }: { readonly force: boolean; readonly by?: Stopper },
     precondition?: Precondition,
-  ): Promise<Session | undefined> {
-    let session = await this.findSession(user, id)
-    requireThat(session, precondition)
-    for (let attempt = 0; isFinal(session.state) && attempt < ATTEMPTS; attempt++) {
-      if (await this.#deps.store.remove(id, session.version)) {
-        this.#deps.sessionCache.remove(id)
-        void this.#deps.removeState?.(session)
-        return undefined
-      }
-      await this.#rows.readAgain(id)
-      session = this.getSession(user, id)
-    }
+  ): Promise<Session> {
     const stopped = await this.#change(user, id, (current) => {
       requireThat(current, precondition)
       const { desired, state } = current
       const wanted = force || desired === 'killed' ? 'killed' : 'stopped'
-      const isStopping = state === 'Stopping' && !willResume(current)
-      if (wanted === desired && (isStopping || isFinal(state))) return undefined
-      if (isFinal(state)) return { desired: wanted }
+      if (isFinal(state)) {
+        if (!willResume(current)) return undefined
+        return { desired: wanted, reason: stoppedBy(by, 'Stopped'), stopReason: null }
+      }
+      if (wanted === desired && state === 'Stopping' && !willResume(current)) return undefined
       if (state === 'Lost') {
         const reason = stoppedWhileLost(by)
         return { desired: wanted, state: 'Stopped', reason, stopReason: null, location: null }
@@ -256,6 +261,21 @@ export class Sessions {
     })
     this.#deps.reconcile(id)
     return stopped
+  }
+
+  /** Removes a session that has ended, and moves its saved state to the bin. Throws SESSION_NOT_ENDED. */
+  async removeSession(user: string, id: string, precondition?: Precondition): Promise<void> {
+    const { store, sessionCache, removeState } = this.#deps
+    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+      const session = await this.readSession(user, id)
+      requireThat(session, precondition)
+      if (!isFinal(session.state)) throw new AtelierError('SESSION_NOT_ENDED')
+      if (!(await store.remove(id, session.version))) continue
+      sessionCache.remove(id)
+      await Promise.race([removeState?.(session), delay(BIN_WAIT_MS, undefined, { ref: false })])
+      return
+    }
+    throw new AtelierError('VERSION_CONFLICT')
   }
 
   /** Stops a session so that it starts again, on the node that placement prefers. Throws SESSION_ENDED. */

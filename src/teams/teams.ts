@@ -89,11 +89,21 @@ export class Teams {
     )
   }
 
-  /** Adds a member or changes a role, and returns the member's name. Without a role, it removes the member. */
-  async setMember(user: TeamUser, name: string, who: string, role: TeamRole | null) {
+  /** Adds a member or changes a role, and returns the member's name. Without a role, it removes the member. Throws STATE_CHANGED unless the member has the role `seen`. */
+  async setMember(
+    user: TeamUser,
+    name: string,
+    who: string,
+    role: TeamRole | null,
+    seen?: TeamRole,
+  ) {
     const { store } = this.#deps
     const isLeaving = role === null && who === user.name
     const team = await this.#allowed(user, name, isLeaving ? 'reader' : 'owner')
+    if (seen !== undefined && team.members.find((each) => each.name === who)?.role !== seen) {
+      const message = `${who} was removed or got another role after you saw the team, so nothing was done.`
+      throw new AtelierError('STATE_CHANGED', message)
+    }
     const member = role === null ? undefined : await this.#member(who, role)
     const changed = member?.name ?? who
     const others = team.members.filter((each) => each.name !== changed)

@@ -96,7 +96,7 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
   const { variablesOf } = credentials
   const limits = wireLimits(opened)
   const { userLimits } = limits
-  const homes = wireHomes(opened, { launcher, externalClusters, accounts, audit, clientOf })
+  const homes = wireHomes(opened, { work, launcher, externalClusters, accounts, audit, clientOf })
   const ideSubject = wireIdes(opened, { homes, externalClusters, userLimits })
   const { ides, apps, versions } = ideSubject
 

@@ -100,7 +100,7 @@ export async function mockNodes(
     nodes = nodes.filter((node) => node.name !== name)
     return route.fulfill({ status: 204 })
   })
-  await page.route(/\/api\/v1\/nodes\/[^/]+\/(un)?drain$/, (route) => {
+  await page.route(/\/api\/v1\/nodes\/[^/]+\/(un)?drain(\?|$)/, (route) => {
     const [name, verb] = new URL(route.request().url()).pathname.split('/').slice(-2)
     const draining = verb === 'drain'
     nodes = nodes.map((node) => (node.name === name ? { ...node, draining } : node))

@@ -149,18 +149,16 @@ export async function mockResponses(page: Page, responses: MockResponses): Promi
   await page.route(/\/api\/v1\/sessions(\?|$)/, (route) =>
     json(route, 200, { items: sessions, next: null }),
   )
-  await page.route(/\/api\/v1\/sessions\/[^/]+$/, (route) => {
-    const request = route.request()
-    const id = new URL(request.url()).pathname.split('/').at(-1) ?? ''
+  await page.route(/\/api\/v1\/sessions\/[^/]+(\/(stop|remove)(\?.*)?)?$/, (route) => {
+    const [id = '', verb] = new URL(route.request().url()).pathname.split('/').slice(4)
     const found = sessions.find((session) => session.id === id)
     if (found === undefined) return refuse(route, 'SESSION_NOT_FOUND')
-    if (request.method() !== 'DELETE') return json(route, 200, found)
+    if (verb === undefined) return json(route, 200, found)
     if (failing.includes(id)) return refuse(route, 'LAUNCHER_UNAVAILABLE')
-    const ended = found.state === 'Stopped' || found.state === 'Failed'
     const stopping = { ...found, state: 'Stopping', version: found.version + 1 }
-    return ended ? route.fulfill({ status: 204 }) : json(route, 202, stopping)
+    return verb === 'remove' ? route.fulfill({ status: 204 }) : json(route, 202, stopping)
   })
-  await page.route('**/api/v1/sessions/*/restart', (route) => {
+  await page.route('**/api/v1/sessions/*/restart*', (route) => {
     const id = new URL(route.request().url()).pathname.split('/').at(-2)
     const found = sessions.find((session) => session.id === id)
     if (found?.state !== 'Lost') return refuse(route, 'SESSION_NOT_LOST')

@@ -287,10 +287,13 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await jobOperations(t)
     await fileOperations(t)
     t.equal((await call('restartSession', { id })).status, 409)
+    t.equal((await call('removeSession', { id })).status, 409)
     await until(async () => {
       await lose(atelier.directory, id)
       return (await call('restartSession', { id })).status === 202
     })
+    t.equal((await call('stopSessionRun', { id, query: '?run=1', body: {} })).status, 409)
+    t.equal((await call('stopSessionRun', { id, body: { force: true } })).status, 202)
     await until(
       async () => (await call('stopSession', { id, query: '?force=true' })).status === 204,
     )

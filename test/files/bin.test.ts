@@ -49,7 +49,7 @@ t.test('the bin is private, and notes the path and the local time of a removal',
   t.strictSame(await remove(name), [`${BIN}/files/${name}`])
   const text = home.tree(BIN)[`info/${name}.trashinfo`]
   t.equal(
-    text?.replace(/=\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\n$/, '=TIME'),
+    text?.replace(/=\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\nX-Atelier-Time=\S+Z\n$/, '=TIME'),
     `[Trash Info]\nPath=${home.path}/100%20%25%09%C3%BC~.csv\nDeletionDate=TIME`,
   )
   const [entry] = await bin.list({})
@@ -237,4 +237,34 @@ t.test('a replaced entry returns if its successor cannot be put there', async (t
   for (const name of ['a', 'free'])
     await bin.replacing(home.at(name), async () => home.write({ [name]: 'new' }))
   t.strictSame([home.tree(), home.tree(`${BIN}/files`)], [{ a: 'new', free: 'new' }, { a: 'old' }])
+})
+
+t.test('a large bin has the last removed file first, in pages and with a search', async (t) => {
+  const old = Array.from({ length: 1300 }, (_, n) =>
+    binned(BIN, `a${n}`, `Path=/old/a${n}\nDeletionDate=2020-01-01T00:00:00`),
+  )
+  const { bin, remove } = homeWith(t, Object.assign({ zebra: 'x' }, ...old) as Tree)
+  await remove('zebra')
+  const [first, second] = [await bin.page({}), await bin.page({ offset: 1000 })]
+  t.equal(first.items[0]?.name, 'zebra')
+  t.equal(first.total, 1301)
+  t.equal(new Set([...first.items, ...second.items].map(({ path }) => path)).size, 1301)
+  t.equal((await bin.page({ filter: 'A129' })).total, 11)
+  t.equal((await bin.page({ filter: '/old/' })).total, 1300)
+})
+
+t.test('a deletion spares an entry that has taken the path since the bin was listed', async (t) => {
+  const { home, bin, remove, erase, listed } = homeWith(t, {
+    a: 'new',
+    ...binned(BIN, 'a', 'Path=/a\nDeletionDate=2020-01-01T00:00:00'),
+  })
+  const [seen] = await bin.list({})
+  await erase(`${BIN}/files/a`)
+  await remove('a')
+  const [result] = await bin.erase({
+    paths: [home.at(`${BIN}/files/a`)],
+    removedUntil: seen?.removedAt,
+  })
+  t.match(result?.problem, 'was removed after you saw the bin')
+  t.strictSame(await listed(), ['a'])
 })

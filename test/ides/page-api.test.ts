@@ -84,3 +84,28 @@ t.test('an IDE offers the next larger profile that changes nothing else', async 
   t.equal((await largerProfile({ ...FULL, outOfMemory: { cause: 'limit' } })).name, 'large')
   t.equal(await largerProfile({ ...FULL, outOfMemory: { cause: 'server' } }), undefined)
 })
+
+t.test(
+  'keeping a session for 8 hours never shortens a later time, and says until when',
+  async (t) => {
+    const keepWith = async (keepUntil: string | null) => {
+      const changes: string[] = []
+      const message: string = await runInNewContext(`${SOURCE}\nkeep()`, {
+        SESSION: 's',
+        location: { origin: '' },
+        async fetch(url: string, { method }: RequestInit) {
+          if (method === 'GET') return Response.json({ keepUntil, keepUntilAtMost: inHours(200) })
+          changes.push(url)
+          return Response.json({ keepUntil: '2099-06-15T12:00:00Z' })
+        },
+      })
+      return { changes, message }
+    }
+    const later = await keepWith('2098-06-15T12:00:00Z')
+    t.strictSame(later.changes, [])
+    t.match(later.message, /keeps this session until .*2098/)
+    const first = await keepWith(null)
+    t.strictSame(first.changes, ['/api/v1/sessions/s/keep?onlyLonger=true'])
+    t.match(first.message, /2099/)
+  },
+)

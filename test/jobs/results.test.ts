@@ -16,8 +16,13 @@ const AFTER_RESULTS = programText(
 function scheduleIn(t: Test, files: Files) {
   const project = twinProject(t, files)
   let runs = 0
-  const after = (outcome: string, name: string) => {
-    const values = { GIVEN_SCHEDULE: 's', GIVEN_KEEP: '2', GIVEN_RUN: String(++runs) }
+  const after = (outcome: string, name: string, unmailed = '') => {
+    const values = {
+      GIVEN_SCHEDULE: 's',
+      GIVEN_KEEP: '2',
+      GIVEN_RUN: `${String(++runs).padStart(2, '0')}-job${runs}`,
+      GIVEN_UNMAILED: unmailed,
+    }
     return project.byHand([
       'sh',
       '-c',
@@ -121,4 +126,12 @@ t.test('a page warns of figures that it does not contain', async (t) => {
   for (const name of Object.keys(pages))
     t.match((await after('complete', name)).stderr, `Warning: ${name} does not contain`)
   t.notMatch((await after('complete', 'whole.html')).stderr, 'Warning')
+})
+
+t.test('a result stays until its mail is sent', async (t) => {
+  const { project, after } = scheduleIn(t, { a: 'x', b: 'x', c: 'x', d: 'x', e: 'x' })
+  for (const name of 'abcd') await after('complete', name, 'job1 job22')
+  t.strictSame(project.list(), ['a', 'c', 'd', 'e'])
+  await after('complete', 'e')
+  t.strictSame(project.list(), ['d', 'e'])
 })

@@ -196,7 +196,7 @@ t.test('stopping a lost session ends it, and stopping it again removes it', asyn
       stopReason: null,
       location: null,
     })
-    t.equal(await sessions.stopSession('gus', session.id, { force }), undefined)
+    await sessions.removeSession('gus', session.id)
     t.same(await store.some([session.id]), [])
   }
 })

@@ -1,4 +1,6 @@
 import t from 'tap'
+import { requireRun } from '../../src/api/sessions/seen-run.ts'
+import { stopToResume, willResume } from '../../src/sessions/maintenance-stops.ts'
 import type { SessionStore } from '../../src/sessions/session-store.ts'
 import { Database } from '../../src/database/connect.ts'
 import { PostgresSessionStore } from '../../src/database/stores/sessions/session-store.ts'
@@ -128,11 +130,46 @@ t.test('a node that has missed a restart does not take a new stop for the old on
   const [one, other] = [node(), node()]
   const { id } = (await one.sessions.startSession('kim', wanted)).session
   const stopping = await one.sessions.stopSession('kim', id, { force: false })
-  await store.update(id, stopping?.version ?? 0, { state: 'Stopped' })
+  await store.update(id, stopping.version, { state: 'Stopped' })
   await other.sessions.restartSession('kim', id)
   t.match(await one.sessions.stopSession('kim', id, { force: false }), { epoch: 2 })
   t.equal((await store.some([id]))[0]?.desired, 'stopped')
 })
+
+t.test('a stop can be repeated, and only a removal takes a session away', async (t) => {
+  const { sessions } = node()
+  const { id } = (await sessions.startSession('ida', wanted)).session
+  await t.rejects(sessions.removeSession('ida', id), { code: 'SESSION_NOT_ENDED' })
+  const { version } = await sessions.stopSession('ida', id, { force: false })
+  const ended = await store.update(id, version, { state: 'Stopped' })
+  for (const force of [false, true, false]) await sessions.stopSession('ida', id, { force })
+  t.strictSame(await store.some([id]), [ended])
+  await sessions.removeSession('ida', id)
+  t.strictSame(await store.some([id]), [])
+})
+
+t.test('a stop keeps a session from resuming after a maintenance', async (t) => {
+  const { sessions, sessionCache } = node()
+  const { id, version } = (await sessions.startSession('ivo', wanted)).session
+  await store.update(id, version, { ...stopToResume('for maintenance'), state: 'Stopped' })
+  sessionCache.apply(await store.some([id]))
+  t.notOk(willResume(await sessions.stopSession('ivo', id, { force: false })))
+})
+
+t.test(
+  'a late stop or removal leaves a later run alone, also at a node that has missed the restart',
+  async (t) => {
+    const [one, other] = [node(), node()]
+    const { id } = (await one.sessions.startSession('joe', wanted)).session
+    const { version } = await one.sessions.stopSession('joe', id, { force: false })
+    await store.update(id, version, { state: 'Stopped' })
+    await other.sessions.restartSession('joe', id)
+    const changed = { code: 'STATE_CHANGED' }
+    await t.rejects(one.sessions.stopSession('joe', id, { force: true }, requireRun('1')), changed)
+    await t.rejects(one.sessions.removeSession('joe', id, requireRun('1')), changed)
+    t.equal((await store.some([id]))[0]?.desired, 'running')
+  },
+)
 
 t.test('a stop that the database has lost does not confirm its repetition', async (t) => {
   const { sessions, sessionCache } = node()

@@ -70,6 +70,7 @@ export const runningResponse = z
     cpuPercent: numberOrNull.describe('Percent of one processor; null if unknown.'),
     memoryBytes: numberOrNull.describe('Null if unknown.'),
     keptActive: keptActiveResponse.optional(),
+    run: z.int().optional().describe('Increases each time a session is started again.'),
   })
   .meta({ id: 'LivingWork', description: 'A session or job that has not ended, of any user.' })
 
@@ -100,10 +101,11 @@ export type SeriesJson = Omit<DeepReadonly<z.input<typeof seriesResponse>>, 'ite
 
 /** Converts a session or job to `runningResponse`. */
 export function runningJson(work: RunningWork): RunningJson {
-  const { createdAt, startedAt, keptActive, ...reported } = work
+  const { createdAt, startedAt, keptActive, run, ...reported } = work
   return {
     ...reported,
     ...(keptActive && { keptActive }),
+    ...(run !== null && { run }),
     createdAt: createdAt.toISOString(),
     startedAt: startedAt?.toISOString() ?? null,
   }

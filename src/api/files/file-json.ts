@@ -90,6 +90,7 @@ export const binResponse = z.object({
       })
       .meta({ id: 'BinEntry', description: 'A removed file or folder.' }),
   ),
+  total: z.int().optional().describe('The number of entries on all pages.'),
 })
 
 export const uploadResponse = z

@@ -2,6 +2,7 @@ import type { Context } from 'koa'
 import { z } from 'zod'
 import type { AuditAction } from '../../audit/audit-event.ts'
 import { asAtelierError } from '../../errors.ts'
+import type { Moved } from '../../files/protocol.ts'
 import { type AuditedDeps, recordRequest } from '../admin/audited-requests.ts'
 import type { Api } from '../api.ts'
 import { queryInteger } from '../request-fields.ts'
@@ -15,12 +16,14 @@ import {
   namedPathResponse,
 } from './file-json.ts'
 import type { FileServers } from './file-servers.ts'
+import type { SessionBin } from './session-bin.ts'
 
 export interface FileDeps {
   readonly fileServers: Pick<FileServers, 'request' | 'open'>
 }
 
 const MAX_ENTRIES = 2000
+const MAX_BIN_ENTRIES = 10_000
 
 const yesOrNo = z.enum(['true', 'false'])
 
@@ -121,9 +124,16 @@ const listBin = {
       .describe(
         'A folder. In a team folder, list its bin instead. On another file system, list that bin too.',
       ),
+    offset: queryInteger(0, 999_999_999, 0).describe('The first entry, counted from 0.'),
+    limit: queryInteger(1, MAX_BIN_ENTRIES, 1000).describe('The number of entries.'),
+    filter: z
+      .string()
+      .max(255)
+      .default('')
+      .describe('Text that the name or the earlier path contains.'),
   },
   errors: ['LAUNCHER_UNAVAILABLE'],
-  responses: { 200: { description: 'At most 1000 for each bin.', body: binResponse } },
+  responses: { 200: { description: 'A page of the bin.', body: binResponse } },
 } as const
 
 const restoreFiles = {
@@ -131,6 +141,7 @@ const restoreFiles = {
   method: 'post',
   path: '/files/restore',
   summary: 'Move files and folders from the bin back to their places',
+  description: 'The saved state of a removed session returns as a stopped session with a new id.',
   body: paths,
   errors: ['LAUNCHER_UNAVAILABLE'],
   responses: { 200: { description: 'The results.', body: movedResponse } },
@@ -141,10 +152,20 @@ const eraseFiles = {
   method: 'post',
   path: '/files/erase',
   summary: 'Delete files and folders in the bin for good',
-  body: paths,
+  body: paths.extend({
+    removedUntil: z.iso
+      .datetime({ offset: true })
+      .optional()
+      .describe(
+        'The latest `removedAt` that you have seen. An entry that has taken one of the paths since then stays.',
+      ),
+  }),
   errors: ['LAUNCHER_UNAVAILABLE'],
   responses: { 200: { description: 'The results.', body: movedResponse } },
 } as const
+
+/** A file server of release 0.5.0 sends only entries. */
+const binPage = z.union([binResponse, binResponse.shape.items.transform((items) => ({ items }))])
 
 interface PathsRequest {
   readonly user: string
@@ -153,8 +174,11 @@ interface PathsRequest {
 }
 
 /** Lists and changes files with the permissions of the user's account. */
-export function fileRoutes(api: Api, deps: FileDeps & AuditedDeps): void {
-  const { fileServers } = deps
+export function fileRoutes(
+  api: Api,
+  deps: FileDeps & AuditedDeps & { readonly sessionBin: Pick<SessionBin, 'collect' | 'restore'> },
+): void {
+  const { fileServers, sessionBin } = deps
   api.add('read', listFiles, async ({ user, query }) => {
     const ask = {
       ...query,
@@ -175,11 +199,10 @@ export function fileRoutes(api: Api, deps: FileDeps & AuditedDeps): void {
     return { status: 200, body }
   })
   api.add('read', listBin, async ({ user, query }) => {
-    const items = await fileServers.request(user, binResponse.shape.items, {
-      operation: 'bin',
-      ask: query,
-    })
-    return { status: 200, body: { items } }
+    // The bin must also open without the database.
+    await sessionBin.collect(user).catch(() => undefined)
+    const request = { operation: 'bin', ask: query, isLong: true }
+    return { status: 200, body: await fileServers.request(user, binPage, request) }
   })
   /** Runs an operation on several paths. With an `action`, it records the paths for which that worked. */
   const move = async (
@@ -212,6 +235,16 @@ export function fileRoutes(api: Api, deps: FileDeps & AuditedDeps): void {
   api.add('files', removeFiles, (request) =>
     move('remove', request, request.body.forGood ? 'file.deleted' : undefined),
   )
-  api.add('files', restoreFiles, (request) => move('restore', request))
+  api.add('files', restoreFiles, async (request) => {
+    const { user, origin, body } = request
+    const sessions: (Moved | undefined)[] = []
+    for (const path of body.paths) sessions.push(await sessionBin.restore(user, path, origin))
+    const paths = body.paths.filter((_, index) => sessions[index] === undefined)
+    const files = (await move('restore', { ...request, body: { paths } })).body.items.values()
+    return {
+      status: 200,
+      body: { items: sessions.flatMap((session) => session ?? files.next().value ?? []) },
+    }
+  })
   api.add('files', eraseFiles, (request) => move('erase', request, 'file.deleted'))
 }

@@ -4,6 +4,7 @@ import { optionalText, textOrNull, time } from '../response-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { iso, jobResponse } from './job-json.ts'
 import { plainName } from '../../jobs/requests/job-variables.ts'
+import { revisionOf } from '../../jobs/schedules/revision.ts'
 import { RUN_OUTCOMES } from '../../jobs/schedules/last-runs.ts'
 
 export const scheduleResponse = z
@@ -64,6 +65,9 @@ export const scheduleResponse = z
     ),
     createdAt: time,
     version: z.int().describe('Increases with every change.'),
+    revision: optionalText.describe(
+      'Changes with its settings, but not with a run or a pause. Only the owner gets it.',
+    ),
   })
   .meta({ id: 'Schedule', description: 'Submits a job at regular times.' })
 
@@ -80,6 +84,7 @@ export function scheduleJson(schedule: Schedule, reader: string): ScheduleJson {
       environmentNames: Object.keys(environment).map(plainName),
       webhook: schedule.user === reader ? webhook : null,
     },
+    ...(schedule.user === reader && { revision: revisionOf(schedule) }),
     ...(keptEnvironment && { pythonEnvironment: keptEnvironment }),
     nextAt: iso(nextAt),
     lastAt: iso(lastAt),

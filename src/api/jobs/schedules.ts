@@ -79,8 +79,23 @@ const changeSchedule = {
   summary: 'Change, pause or resume a schedule',
   description: 'Administrators with the scope "admin" can pause the schedules of other users.',
   params,
+  query: {
+    revision: z
+      .string()
+      .max(64)
+      .optional()
+      .describe(
+        'The `revision` that you have seen. If the schedule has another one, nothing changes.',
+      ),
+  },
   body: changeScheduleBody,
-  errors: ['SCHEDULE_NOT_FOUND', 'VERSION_CONFLICT', 'LAUNCHER_UNAVAILABLE', ...refusals],
+  errors: [
+    'SCHEDULE_NOT_FOUND',
+    'STATE_CHANGED',
+    'VERSION_CONFLICT',
+    'LAUNCHER_UNAVAILABLE',
+    ...refusals,
+  ],
   responses: { 200: { description: 'The schedule as it is now.', body: scheduleResponse } },
 } as const
 
@@ -172,7 +187,14 @@ export function scheduleRoutes(api: Api, deps: ScheduleDeps & AuditedDeps): void
       }
       await checkChoice(user, 'jobs', wanted, deps)
     }
-    const changed = await schedules.changeSchedule(owner, request.params.id, body, request.origin)
+    const seen = owner === user ? request.query.revision : undefined
+    const changed = await schedules.changeSchedule(
+      owner,
+      request.params.id,
+      body,
+      request.origin,
+      seen,
+    )
     const details = { ...detailsOf(changed), fields: Object.keys(body) }
     recordRequest(deps, request.ctx, { action: 'schedule.changed', user: owner, details })
     return { status: 200, body: shownTo(request, changed) }

@@ -19,6 +19,7 @@ export const nodeResponse = z
         'Failed: the node does not respond. Lost: its lease has expired too, and its sessions are marked as lost. Offline: it shut down normally.',
       ),
     draining: z.boolean().describe('True while it keeps its sessions but gets no new ones.'),
+    drainVersion: z.int().optional().describe('Increases with each drain, retirement and undrain.'),
     deadline: deadlineResponse
       .extend({ passed: z.boolean().describe("True once it has passed, by the database's clock.") })
       .optional()
@@ -103,6 +104,7 @@ export const nodeSessionResponse = z
     lastUsedAt: time,
     cpuPercent: numberOrNull.describe('Percent of one processor; null if unknown.'),
     version: z.int().describe('Increases with every change of the session.'),
+    run: z.int().optional().describe('Increases each time the session is started again.'),
   })
   .meta({ id: 'NodeSession', description: 'A session of any user, as administrators see it.' })
 
@@ -123,6 +125,7 @@ export function nodeJson(node: NodeView): NodeJson {
     name: node.name,
     state: node.state,
     draining: node.draining,
+    drainVersion: node.drainVersion ?? 0,
     ...(deadline && {
       deadline: { ...deadlineJson(deadline), passed: hasPassed(deadline, now.getTime()) },
     }),
@@ -168,5 +171,5 @@ export function nodeSessionJson(
     createdAt: createdAt.toISOString(),
     lastUsedAt: new Date(lastUsedAt).toISOString(),
   }
-  return { id, user, name, ide, state, ...times, cpuPercent, version }
+  return { id, user, name, ide, state, ...times, cpuPercent, version, run: session.epoch }
 }

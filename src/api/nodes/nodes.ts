@@ -22,11 +22,31 @@ export interface NodeDeps {
     | 'undrainNode'
     | 'declareNodeDead'
     | 'removeNode'
+    | 'requireStart'
   >
   readonly extras: Pick<SessionExtras, 'report'>
 }
 
 const params = { name: z.string() }
+/** Nodes of release 0.5.0 ignore these two queries. */
+const seenDrain = {
+  drainVersion: z
+    .string()
+    .regex(/^\d{1,9}$/, 'must be a whole number')
+    .transform(Number)
+    .optional()
+    .describe(
+      'The `drainVersion` that you have seen. If the node has another one, nothing changes.',
+    ),
+}
+const seenStart = {
+  startedAt: z.iso
+    .datetime({ offset: true })
+    .optional()
+    .describe(
+      'The `startedAt` that you have seen. If the node has started again since, nothing changes.',
+    ),
+}
 const isNow = { 200: { description: 'The node as it is now.', body: nodeResponse } }
 
 const listNodes = {
@@ -86,8 +106,9 @@ const drainNode = {
   path: '/nodes/{name}/drain',
   summary: 'Drain a node: it keeps its sessions and gets no new ones',
   params,
+  query: seenDrain,
   body: drainBody,
-  errors: ['NODE_NOT_FOUND'],
+  errors: ['NODE_NOT_FOUND', 'STATE_CHANGED'],
   responses: isNow,
 } as const
 
@@ -100,8 +121,9 @@ const retireNode = {
   description:
     'Its server may be switched off once the node has `retiredAt`. The cluster then forgets the node.',
   params,
+  query: seenDrain,
   body: drainBody,
-  errors: ['NODE_NOT_FOUND', 'CANNOT_RETIRE'],
+  errors: ['NODE_NOT_FOUND', 'CANNOT_RETIRE', 'STATE_CHANGED'],
   responses: isNow,
 } as const
 
@@ -112,7 +134,8 @@ const undrainNode = {
   path: '/nodes/{name}/undrain',
   summary: 'End the drain or retirement: the node gets new sessions again',
   params,
-  errors: ['NODE_NOT_FOUND'],
+  query: seenDrain,
+  errors: ['NODE_NOT_FOUND', 'STATE_CHANGED'],
   responses: isNow,
 } as const
 
@@ -125,8 +148,8 @@ const declareNodeDead = {
   description:
     'Its sessions start again on other nodes, and its running jobs fail. If the server still runs, their programs end when it returns.',
   params,
-  query: { force: queryFlag('Also if the server still answers on the network.') },
-  errors: ['NODE_NOT_FOUND', 'NODE_ONLINE'],
+  query: { force: queryFlag('Also if the server still answers on the network.'), ...seenStart },
+  errors: ['NODE_NOT_FOUND', 'NODE_ONLINE', 'STATE_CHANGED'],
   responses: isNow,
 } as const
 
@@ -138,7 +161,8 @@ const removeNode = {
   summary: 'Remove a node that is permanently offline',
   description: 'This also declares its server dead, unless that still answers on the network.',
   params,
-  errors: ['NODE_NOT_FOUND', 'NODE_ONLINE'],
+  query: seenStart,
+  errors: ['NODE_NOT_FOUND', 'NODE_ONLINE', 'STATE_CHANGED'],
   responses: { 204: { description: 'The node is removed. It is added again if it starts.' } },
 } as const
 
@@ -160,27 +184,33 @@ export function nodeRoutes(api: Api, { nodes, extras }: NodeDeps): void {
     return { status: 200, body: { items, jobs } }
   })
 
-  api.add('admin', drainNode, async ({ params, body }) => ({
+  api.add('admin', drainNode, async ({ params, query, body }) => ({
     status: 200,
-    body: nodeJson(await nodes.drainNode(params.name, body)),
+    body: nodeJson(
+      await nodes.drainNode(params.name, { ...body, seenVersion: query.drainVersion }),
+    ),
   }))
 
-  api.add('admin', retireNode, async ({ params, body }) => ({
+  api.add('admin', retireNode, async ({ params, query, body }) => ({
     status: 200,
-    body: nodeJson(await nodes.retireNode(params.name, body)),
+    body: nodeJson(
+      await nodes.retireNode(params.name, { ...body, seenVersion: query.drainVersion }),
+    ),
   }))
 
-  api.add('admin', undrainNode, async ({ params }) => ({
+  api.add('admin', undrainNode, async ({ params, query }) => ({
     status: 200,
-    body: nodeJson(await nodes.undrainNode(params.name)),
+    body: nodeJson(await nodes.undrainNode(params.name, query.drainVersion)),
   }))
 
-  api.add('admin', declareNodeDead, async ({ params, query }) => ({
-    status: 200,
-    body: nodeJson(await nodes.declareNodeDead(params.name, { force: query.force === 'true' })),
-  }))
+  api.add('admin', declareNodeDead, async ({ params, query }) => {
+    await nodes.requireStart(params.name, query.startedAt)
+    const dead = await nodes.declareNodeDead(params.name, { force: query.force === 'true' })
+    return { status: 200, body: nodeJson(dead) }
+  })
 
-  api.add('admin', removeNode, async ({ params }) => {
+  api.add('admin', removeNode, async ({ params, query }) => {
+    await nodes.requireStart(params.name, query.startedAt)
     await nodes.removeNode(params.name)
     return { status: 204 }
   })

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'
-import { dateOrNull } from '../request-fields.ts'
+import { dateOrNull, queryFlag } from '../request-fields.ts'
 import { sessionResponse, type SessionExtras, sessionJson } from './session-json.ts'
 
 export interface KeepDeps {
@@ -21,6 +21,7 @@ const keepSession = {
   path: '/sessions/{id}/keep',
   summary: 'Keep a session until a given time, regardless of its limits',
   params: { id: z.string() },
+  query: { onlyLonger: queryFlag('If the session is kept until a later time, leave that time.') },
   body: keepBody,
   errors: ['SESSION_NOT_FOUND', 'VERSION_CONFLICT'],
   responses: { 200: { description: 'The session as it is now.', body: sessionResponse } },
@@ -28,8 +29,9 @@ const keepSession = {
 
 /** `PUT /sessions/:id/keep`: keeps a session until a given time, regardless of its limits. */
 export function keepRoutes(api: Api, { sessions, extras }: KeepDeps): void {
-  api.add('sessions', keepSession, async ({ user, params, body }) => {
-    const kept = await sessions.keepSession(user, params.id, body.until)
+  api.add('sessions', keepSession, async ({ user, params, query, body }) => {
+    const onlyLonger = query.onlyLonger === 'true'
+    const kept = await sessions.keepSession(user, params.id, body.until, { onlyLonger })
     return { status: 200, body: sessionJson(kept, extras) }
   })
 }

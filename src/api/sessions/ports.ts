@@ -15,6 +15,7 @@ import type { Sessions } from '../../sessions/sessions.ts'
 import type { WebAppPorts } from '../../sessions/web-apps/web-app-ports.ts'
 import { textOrNull } from '../response-fields.ts'
 import type { Api } from '../api.ts'
+import { requireRun, seenRunQuery } from './seen-run.ts'
 
 export interface PortDeps {
   readonly sessions: Pick<Sessions, 'findSession' | 'shareApp' | 'allSessions'>
@@ -93,6 +94,7 @@ const sharePort = {
   description:
     'They open it at `/apps/<id>/<port>/` and see nothing else of the session. A new request replaces the previous one.',
   params: ofPort,
+  query: seenRunQuery,
   body: z
     .strictObject({
       everyone: audience.everyone.default(false),
@@ -156,8 +158,10 @@ export function portRoutes(api: Api, deps: PortDeps): void {
     return { status: 200, body: { items, shared, sharing: sharing.allowed } }
   })
 
-  api.add('sessions', sharePort, async ({ user, origin, params, body, ctx }) => {
+  api.add('sessions', sharePort, async ({ user, origin, params, query, body, ctx }) => {
     const { id, port } = params
+    // Another program may have the port in a later run.
+    requireRun(query.run)(await sessions.findSession(user, id))
     const users = body.everyone ? null : body.users
     sharing.requireAllowed(users)
     for (const name of body.users) {
@@ -167,7 +171,6 @@ export function portRoutes(api: Api, deps: PortDeps): void {
     }
     // Below Atelier's own address, the app could act as the users who open it.
     if (appAddress({ id, port }, browserOf(ctx.req), appDomain()) === undefined) {
-      await sessions.findSession(user, id)
       throw new AtelierError('APP_ADDRESS_MISSING')
     }
     await sessions.shareApp(user, id, port, users, origin)

@@ -3,9 +3,10 @@ import { AtelierError } from '../../errors.ts'
 import { withProfile } from '../../sessions/chosen-resources.ts'
 import type { Profiles } from '../../sessions/grants.ts'
 import { isFinal } from '../../sessions/session.ts'
-import type { Sessions } from '../../sessions/sessions.ts'
+import type { Precondition, Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'
 import { checkChoice, type ClusterChoiceDeps } from './cluster-choices.ts'
+import { requireRun, seenRunQuery } from './seen-run.ts'
 import {
   etagOf,
   etagsHeader,
@@ -30,6 +31,7 @@ const restartSession = {
   description:
     'The session keeps its id and URL, so that open pages connect again and can save their work.',
   params: { id: z.string() },
+  query: seenRunQuery,
   headers: {
     'if-match': etagsHeader
       .optional()
@@ -45,6 +47,7 @@ const restartSession = {
     'SESSION_NOT_LOST',
     'VERSION_CONFLICT',
     'PRECONDITION_FAILED',
+    'STATE_CHANGED',
     'IDE_NOT_ALLOWED',
     'IDE_MISSING',
     'IDE_INSTALLING',
@@ -80,8 +83,10 @@ const moveSession = {
 /** Routes that start a session again: after its end, or on another node before a maintenance. */
 export function restartRoutes(api: Api, deps: RestartDeps): void {
   const { sessions, extras } = deps
-  api.add('sessions', restartSession, async ({ user, origin, params, headers, body: change }) => {
-    const only = parsePrecondition(headers['if-match'])
+  api.add('sessions', restartSession, async (request) => {
+    const { user, origin, params, query, headers, body: change } = request
+    const [isSeenRun, matches] = [requireRun(query.run), parsePrecondition(headers['if-match'])]
+    const only: Precondition = (session) => isSeenRun(session) && (matches?.(session) ?? true)
     const { state, profile, cluster, options: before } = await sessions.findSession(user, params.id)
     const resources =
       change?.profile === undefined

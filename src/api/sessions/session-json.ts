@@ -58,6 +58,7 @@ export const sessionResponse = z
   .object({
     id: z.string(),
     user: z.string().describe('The owner.'),
+    run: z.int().optional().describe('Increases each time the session is started again.'),
     name: textOrNull.describe('The name that the owner gave it.'),
     ide: ideName,
     app: z
@@ -164,6 +165,7 @@ export function sessionJson(session: Session, extras: SessionExtras): SessionJso
   return {
     id: session.id,
     user: session.user,
+    run: session.epoch,
     name: session.name,
     ide: session.ide,
     ...(session.app && { app: { title: titleOfApp(session.app), fields: session.app.values } }),

@@ -24,7 +24,10 @@ import {
   isByRole,
   requireAdministrator,
 } from '../others.ts'
-import { stopSessionFor } from '../stops.ts'
+import { removeSessionFor, stopSessionFor } from '../stops.ts'
+import type { SignedIn } from '../sign-in/signed-in.ts'
+import { requireRun, seenRunQuery } from './seen-run.ts'
+import { checkFolder, type FolderCheckDeps } from './check-folder.ts'
 import {
   renameBody,
   sessionResponse,
@@ -37,7 +40,9 @@ import {
   parsePrecondition,
 } from './session-json.ts'
 
-export interface SessionDeps extends ClusterChoiceDeps {
+export interface SessionDeps extends ClusterChoiceDeps, Pick<FolderCheckDeps, 'fileServers'> {
+  readonly externalClusters: ClusterChoiceDeps['externalClusters'] &
+    FolderCheckDeps['externalClusters']
   readonly sessions: Sessions
   readonly extras: SessionExtras
   readonly clientOf: (request: IncomingMessage) => { readonly scheme: string }
@@ -88,6 +93,8 @@ const startSession = {
     'LIMIT_REACHED',
     'IDEMPOTENCY_KEY_REUSED',
     'ADMINISTRATORS_ONLY',
+    'FOLDER_NOT_FOUND',
+    'FOLDER_CLOSED',
     'NODE_NOT_FOUND',
     'NO_NODE',
     'GPUS_IN_USE',
@@ -139,13 +146,55 @@ const renameSession = {
   },
 } as const
 
+const stopSessionRun = {
+  id: 'stopSessionRun',
+  right: 'stop',
+  method: 'post',
+  path: '/sessions/{id}/stop',
+  summary: 'Stop a session',
+  description:
+    'A session that has ended keeps its saved state, so the request can be repeated. Administrators with the scope "admin" can stop the sessions of other users.',
+  params,
+  query: seenRunQuery,
+  body: z
+    .strictObject({
+      force: z
+        .boolean()
+        .default(false)
+        .describe('Kill it at once, without asking it to stop first.'),
+    })
+    .optional(),
+  errors: ['SESSION_NOT_FOUND', 'VERSION_CONFLICT', 'STATE_CHANGED'],
+  responses: {
+    202: {
+      description: 'The session, which is stopping or has ended.',
+      headers: ETAG,
+      body: sessionResponse,
+    },
+  },
+} as const
+
+const removeSession = {
+  id: 'removeSession',
+  method: 'post',
+  path: '/sessions/{id}/remove',
+  summary: 'Remove a session that has ended',
+  description:
+    'The saved state of RStudio goes to the bin of its owner. Restoring it there brings the session back, with a new id.',
+  params,
+  query: seenRunQuery,
+  errors: ['SESSION_NOT_FOUND', 'SESSION_NOT_ENDED', 'VERSION_CONFLICT', 'STATE_CHANGED'],
+  responses: { 204: { description: 'The session was removed.' } },
+} as const
+
 const stopSession = {
   id: 'stopSession',
   right: 'stop',
   method: 'delete',
   path: '/sessions/{id}',
   summary: 'Stop a session, or remove one that has ended',
-  description: 'Administrators with the scope "admin" can stop the sessions of other users.',
+  description:
+    'The effect depends on the state of the session, so prefer `/stop` and `/remove`. Administrators with the scope "admin" can stop the sessions of other users.',
   params,
   query: {
     force: queryFlag('Kill it at once, without asking it to stop first.'),
@@ -198,6 +247,7 @@ export function sessionRoutes(api: Api, deps: SessionDeps): void {
     if (body.cluster !== null || body.options !== null) {
       await checkChoice(user, 'sessions', body, deps)
     }
+    await checkFolder(user, body, deps)
     const address = `${deps.clientOf(ctx.req).scheme}://${ctx.host}`
     const { session, replayed } = await sessions.startSession(
       user,
@@ -227,15 +277,34 @@ export function sessionRoutes(api: Api, deps: SessionDeps): void {
     return { status: 200, ...shown(await sessions.renameSession(user, params.id, body, only)) }
   })
 
+  const findReached = async (request: SignedIn, id: string) =>
+    (await amongAll(request, () => sessions.lookUp(id))) ??
+    (await sessions.findSession(request.user, id))
+  const accepted = (reader: Caller, session: Session) =>
+    ({ status: 202, headers: { ETag: etagOf(session) }, body: shownTo(reader, session) }) as const
+
+  api.add('sessions', stopSessionRun, async (request) => {
+    const session = await findReached(request, request.params.id)
+    const how = { force: request.body?.force ?? false, only: requireRun(request.query.run) }
+    return accepted(request, await stopSessionFor(request, sessions, session, how))
+  })
+
+  api.add('sessions', removeSession, async (request) => {
+    const session = await findReached(request, request.params.id)
+    await removeSessionFor(request, sessions, session, requireRun(request.query.run))
+    return { status: 204 }
+  })
+
   api.add('sessions', stopSession, async (request) => {
     const { params, query, headers } = request
     const only = parsePrecondition(headers['if-match'])
-    const session =
-      (await amongAll(request, () => sessions.lookUp(params.id))) ??
-      (await sessions.findSession(request.user, params.id))
+    const known = await findReached(request, params.id)
+    const session = isFinal(known.state) ? await sessions.readSession(known.user, known.id) : known
+    if (isFinal(session.state)) {
+      await removeSessionFor(request, sessions, session, only)
+      return { status: 204 }
+    }
     const force = query.force === 'true'
-    const stopped = await stopSessionFor(request, sessions, session, { force, only })
-    if (stopped === undefined) return { status: 204 }
-    return { status: 202, headers: { ETag: etagOf(stopped) }, body: shownTo(request, stopped) }
+    return accepted(request, await stopSessionFor(request, sessions, session, { force, only }))
   })
 }

@@ -63,6 +63,13 @@ const removeMember = {
   path: '/teams/{team}/members/{member}',
   summary: 'Remove a member, or leave the team',
   params: { team: teamName, member: z.string().regex(LIMITS_NAME) },
+  query: {
+    was: role
+      .optional()
+      .describe(
+        'The role that you have seen. If the member has another one, or none, the answer is STATE_CHANGED.',
+      ),
+  },
 } as const
 
 const setMember = {
@@ -136,11 +143,14 @@ export function teamRoutes(api: Api, { teams, directory = '' }: TeamRouteDeps): 
     return { status: 200, body: json(await teams.settled(userOf(request), team)) } as const
   }
   const set = async (
-    request: SignedIn & { params: Record<'team' | 'member', string> },
+    request: SignedIn & {
+      params: Record<'team' | 'member', string>
+      query: { was?: TeamRole | undefined }
+    },
     role: TeamRole | null,
   ) => {
     const { team, member } = request.params
-    const name = await teams.setMember(userOf(request), team, member, role)
+    const name = await teams.setMember(userOf(request), team, member, role, request.query.was)
     const action = role ? 'team.member-changed' : 'team.member-removed'
     return changed(request, team, { action, ...aboutMember(team, { name, role }) })
   }

@@ -4,6 +4,7 @@ import type { PersonalData } from '../../auth/users/personal-data.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Teams } from '../../teams/teams.ts'
 import type { Api } from '../api.ts'
+import { seenAccessQuery } from './user-json.ts'
 import { leftHomes } from './left-homes.ts'
 import type { UserChangeDeps } from './user-changes.ts'
 import { USER_PARAMS, workOf } from './users.ts'
@@ -41,7 +42,14 @@ const eraseUser = {
   description:
     'Usage and the audit log keep their figures and actions under a pseudonym. A lock ends too. Files in the home directory stay.',
   params: USER_PARAMS,
-  errors: ['USER_NOT_FOUND', 'USER_HAS_ACCESS', 'USER_HAS_WORK', 'NAME_SERVICE_UNAVAILABLE'],
+  query: seenAccessQuery,
+  errors: [
+    'USER_NOT_FOUND',
+    'STATE_CHANGED',
+    'USER_HAS_ACCESS',
+    'USER_HAS_WORK',
+    'NAME_SERVICE_UNAVAILABLE',
+  ],
   responses: {
     200: {
       description: 'The user was erased.',
@@ -68,8 +76,8 @@ export function personalDataRoutes(
     return { status: 200, headers, text: { type: 'application/octet-stream', content } }
   })
 
-  api.add('admin', eraseUser, async ({ params, user, ctx }) => {
-    const { name, lock } = await userAdministration.findUser(params.user)
+  api.add('admin', eraseUser, async ({ params, query, user, ctx }) => {
+    const { name, lock } = await userAdministration.findUser(params.user, query.accessVersion)
     if ((await accounts.judge(name, 'lookUpNow')).admitted) {
       throw new AtelierError('USER_HAS_ACCESS')
     }

@@ -10,7 +10,7 @@ import type { Api } from '../api.ts'
 import { requireReach } from '../others.ts'
 import { stopJobFor, stopSessionFor } from '../stops.ts'
 import { leftHomes, type LeftHomesDeps } from './left-homes.ts'
-import { userDetailsResponse } from './user-json.ts'
+import { seenAccessQuery, userDetailsResponse } from './user-json.ts'
 import { collectUserDetails, USER_PARAMS, type UserDeps, workOf } from './users.ts'
 import { renameWarnings } from '../../auth/users/rename.ts'
 import type { LiveConfig } from '../../config/live-config.ts'
@@ -25,7 +25,8 @@ export interface UserChangeDeps extends UserDeps {
 const ofUser = {
   administrators: true,
   params: USER_PARAMS,
-  errors: ['USER_NOT_FOUND'],
+  query: seenAccessQuery,
+  errors: ['USER_NOT_FOUND', 'STATE_CHANGED'],
   responses: { 200: { description: 'The user as it is now.', body: userDetailsResponse } },
 } as const
 
@@ -71,7 +72,7 @@ const rebindUser = {
   summary: 'Let the same person continue with another uid or another identity at the provider',
   description:
     'Sign-ins end, and data stays. As soon as uid or identity changes, tokens, schedules, waiting jobs and shared apps end as with a lock.',
-  errors: ['USER_NOT_FOUND', 'USER_LOCKED'],
+  errors: [...ofUser.errors, 'USER_LOCKED'],
 } as const
 
 const renameUser = {
@@ -93,7 +94,7 @@ const renameUser = {
         ),
     })
     .meta({ id: 'RenameUser' }),
-  errors: ['USER_NOT_FOUND', 'USER_HAS_WORK'],
+  errors: [...ofUser.errors, 'USER_HAS_WORK'],
 } as const
 
 const releaseUser = {
@@ -113,7 +114,7 @@ const releaseUser = {
     })
     .meta({ id: 'ReleaseUser' })
     .optional(),
-  errors: ['USER_NOT_FOUND', 'USER_HAS_WORK', 'USER_HAS_ACCESS'],
+  errors: [...ofUser.errors, 'USER_HAS_WORK', 'USER_HAS_ACCESS'],
   responses: {
     200: {
       description: 'The name is free.',
@@ -135,6 +136,7 @@ const revokeUserToken = {
   path: '/users/{user}/tokens/{id}',
   summary: 'Revoke an API token of a user',
   params: { ...USER_PARAMS, id: z.string() },
+  query: {},
   errors: ['TOKEN_NOT_FOUND'],
   responses: { 204: { description: 'The token was revoked.' } },
 } as const
@@ -154,7 +156,12 @@ export function userChangeRoutes(
   api.add('admin', lockUser, async (request) => {
     const { params, body } = request
     if (body?.stopWork === true) await requireReach({ ...request, right: 'stop' }, params.user)
-    const user = await administration.lockUser(params.user, body?.reason ?? null, by(request))
+    const user = await administration.lockUser(
+      params.user,
+      body?.reason ?? null,
+      by(request),
+      request.query.accessVersion,
+    )
     if (body?.stopWork === true) {
       const work = workOf(user.name, deps)
       for (const job of work.jobs) await stopJobFor(request, workbenchJobs, job, false)
@@ -165,17 +172,20 @@ export function userChangeRoutes(
   })
 
   api.add('admin', unlockUser, async (request) => {
-    const user = await administration.unlockUser(request.params.user, by(request))
+    const { params, query } = request
+    const user = await administration.unlockUser(params.user, by(request), query.accessVersion)
     return { status: 200, body: await collectUserDetails(user, deps) }
   })
 
   api.add('admin', rebindUser, async (request) => {
+    await administration.findUser(request.params.user, request.query.accessVersion)
     const user = await administration.rebindUser(request.params.user, by(request))
     return { status: 200, body: await collectUserDetails(user, deps) }
   })
 
   api.add('admin', renameUser, async (request) => {
-    const { params, body } = request
+    const { params, query, body } = request
+    await administration.findUser(params.user, query.accessVersion)
     const work = workOf(params.user, deps)
     if (!body.keepAccount && work.sessions.length + work.jobs.length > 0) {
       // The usual advice, a lock, would revoke the tokens that a rename keeps.
@@ -190,7 +200,7 @@ export function userChangeRoutes(
 
   api.add('admin', releaseUser, async (request) => {
     const { params, body } = request
-    const { name, lock } = await administration.findUser(params.user)
+    const { name, lock } = await administration.findUser(params.user, request.query.accessVersion)
     if (lock !== null && (await deps.accounts.isAdministrator(name))) {
       const message = `A release would end the lock of the administrator ${name}. First remove the account from the group of administrators, or unlock it.`
       throw new AtelierError('USER_HAS_ACCESS', message)

@@ -1,10 +1,27 @@
 import { z } from 'zod'
 import { ROLES } from '../../auth/account-access.ts'
 import type { UserAdmission } from '../../auth/users/user-access.ts'
-import { isFormerName, NO_ACCOUNT, OBSTACLES, type User } from '../../auth/users/user.ts'
+import {
+  accessVersionOf,
+  isFormerName,
+  NO_ACCOUNT,
+  OBSTACLES,
+  type User,
+} from '../../auth/users/user.ts'
 import { optionalText, textOrNull, time } from '../response-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { tokenResponse } from '../sign-in/token-json.ts'
+
+/** The query with which a client names the state of a user that it has seen. Nodes of release 0.5.0 ignore it. */
+export const seenAccessQuery = {
+  accessVersion: z
+    .string()
+    .max(30)
+    .optional()
+    .describe(
+      'The `accessVersion` that you have seen. If the user has another one, nothing changes.',
+    ),
+}
 
 export const userResponse = z
   .object({
@@ -47,6 +64,9 @@ export const userResponse = z
       'Why the identity provider does not confirm a user who still has access.',
     ),
     lock: z.object({ at: time, by: z.string(), reason: textOrNull }).nullable(),
+    accessVersion: optionalText.describe(
+      'Changes with each lock, unlock and other end of the credentials.',
+    ),
     counts: z
       .object({ sessions: z.int(), jobs: z.int(), tokens: z.int(), schedules: z.int() })
       .describe('Sessions and jobs that have not ended, valid tokens, and all schedules.'),
@@ -82,7 +102,9 @@ export const userDetailsResponse = userResponse
         'The limits from the configuration; null means none. Only `getUser` has them, for a user with access.',
       ),
     providerGroups: z.array(z.string()).describe('The groups that the identity provider has sent.'),
-    sessions: z.array(work.extend({ ide: z.string() })).describe('Those that have not ended.'),
+    sessions: z
+      .array(work.extend({ ide: z.string(), run: z.int().optional() }))
+      .describe('Those that have not ended.'),
     failedSessions: z
       .array(work.omit({ state: true }).extend({ ide: z.string(), reason: textOrNull, at: time }))
       .describe('Those that the user has not removed or started again.'),
@@ -127,6 +149,7 @@ export function userJson(user: User, facts: UserFacts): UserJson {
     accessEndsAt: accessEnd?.toISOString() ?? null,
     warning: admission?.admitted === true ? warning : null,
     lock: lock && { ...lock, at: lock.at.toISOString() },
+    accessVersion: accessVersionOf(user),
     counts,
   }
 }

@@ -206,7 +206,13 @@ export async function collectUserDetails(
     realName: identity?.realName,
     email: identity?.email,
     providerGroups: identity?.groups ?? [],
-    sessions: sessions.map(({ id, name, ide, state }) => ({ id, name, ide, state })),
+    sessions: sessions.map(({ id, name, ide, state, epoch: run }) => ({
+      id,
+      name,
+      ide,
+      state,
+      run,
+    })),
     failedSessions: deps.sessions
       .listSessions(user.name)
       .filter(({ state }) => state === 'Failed')

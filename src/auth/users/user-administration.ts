@@ -4,16 +4,23 @@ import type { Account } from '../../system/accounts/accounts.ts'
 import type { SignIns } from '../sign-ins.ts'
 import type { KnownUsers } from './known-users.ts'
 import { renameProblem } from './rename.ts'
-import { formerName, isFormerName, type User } from './user.ts'
+import {
+  accessVersionOf,
+  formerName,
+  isFormerName,
+  requireAccessVersion,
+  type User,
+} from './user.ts'
 import { linuxName } from '../../system/accounts/linux-name.ts'
 
 /** Changes users with all that belongs to them. Every method throws DATABASE_UNAVAILABLE, and notifies all nodes. */
 export interface UserChanges {
   /** Revokes the tokens, pauses the schedules, cancels the waiting jobs and closes the shared apps. */
   revoke(name: string): Promise<User>
-  /** Like `revoke`, and locks the user. */
-  lock(name: string, by: string, reason: string | null): Promise<User>
-  unlock(name: string): Promise<User>
+  /** Like `revoke`, and locks the user. Throws STATE_CHANGED if the user is unlocked, and has another access version than `seen`. */
+  lock(name: string, by: string, reason: string | null, seen?: string): Promise<User>
+  /** Throws STATE_CHANGED if the user has another access version than `seen`. */
+  unlock(name: string, seen?: string): Promise<User>
   /** Like `revoke`, and forgets to which account and which person at the provider the name belongs. */
   unbind(name: string): Promise<User>
   /** Lets the next sign-in at the provider have another identity, which then causes a `revoke`. */
@@ -57,22 +64,30 @@ export class UserAdministration {
     this.#deps = deps
   }
 
-  /** Returns the user as the database has it now. */
-  async findUser(name: string): Promise<User> {
+  /** Returns the user as the database has it now. Throws STATE_CHANGED if it has another access version than `seen`. */
+  async findUser(name: string, seen?: string): Promise<User> {
     const user = await this.#read(name)
-    if (user !== undefined) return user
+    if (user !== undefined) {
+      requireAccessVersion(user, seen)
+      return user
+    }
     const derived = await this.#read(linuxName(name))
     throw new AtelierError('USER_NOT_FOUND', derived && `This user is called ${derived.name} here.`)
   }
 
   /** Ends all access of a user until `unlockUser`. The user need not have signed in before. */
-  async lockUser(name: string, reason: string | null, by: Administrator): Promise<User> {
+  async lockUser(
+    name: string,
+    reason: string | null,
+    by: Administrator,
+    seen?: string,
+  ): Promise<User> {
     const { store, users, signIns, findAccount, audit } = this.#deps
     refuseSelf(name, by, 'lock')
     if ((await this.#read(name)) === undefined && (await findAccount(name)) === undefined) {
       throw new AtelierError('USER_NOT_FOUND')
     }
-    const user = await store.lock(name, by.actor, reason)
+    const user = await store.lock(name, by.actor, reason, seen)
     audit.record({ action: 'user.locked', user: name, ...by, details: { reason } })
     users.apply([user])
     await signIns.signOutEverywhere(name)
@@ -80,11 +95,11 @@ export class UserAdministration {
   }
 
   /** Lets a user sign in again. Earlier sign-ins and tokens stay invalid. */
-  async unlockUser(name: string, by: Administrator): Promise<User> {
+  async unlockUser(name: string, by: Administrator, seen?: string): Promise<User> {
     const { store, users, audit } = this.#deps
     const before = await this.findUser(name)
     if (before.lock === null) return before
-    const user = await store.unlock(name)
+    const user = await store.unlock(name, seen ?? accessVersionOf(before))
     audit.record({ action: 'user.unlocked', user: name, ...by })
     users.apply([user])
     return user

@@ -1,3 +1,4 @@
+import { AtelierError } from '../../errors.ts'
 import { isRespelled } from '../../system/accounts/linux-name.ts'
 import { ownCommand } from '../../system/own-command.ts'
 
@@ -166,4 +167,20 @@ export function formerName(name: string, isTaken: (name: string) => boolean): st
 /** Returns whether a name is from `formerName`. */
 export function isFormerName(name: string): boolean {
   return name.includes(FORMER)
+}
+
+/** Returns a text that changes with each lock, unlock and other end of the user's credentials. */
+export function accessVersionOf(user: Pick<User, 'revokedAt'> | undefined): string {
+  return String(user?.revokedAt?.getTime() ?? 0)
+}
+
+/** Throws STATE_CHANGED if the access of a user has changed since an administrator saw the version `seen`. */
+export function requireAccessVersion(
+  user: Pick<User, 'revokedAt'> | undefined,
+  seen: string | undefined,
+): void {
+  if (seen === undefined || seen === accessVersionOf(user)) return
+  const message =
+    'The access of this user was changed after you saw it, so nothing was done. Check the user and try again.'
+  throw new AtelierError('STATE_CHANGED', message)
 }

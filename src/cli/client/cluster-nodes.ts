@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import type { DeadlineChange } from '../../nodes/cluster-node.ts'
+import { withSeen } from '../../system/seen-query.ts'
 import { CommandFailure } from '../failure.ts'
 import { ApiCalls } from './api-calls.ts'
 
@@ -14,6 +15,7 @@ const nodeBody = z.looseObject({
     .looseObject({ at: z.string(), reason: z.string().nullable(), passed: z.boolean() })
     .optional(),
   health: z.looseObject({ state: z.string(), reason: z.string().nullable() }).optional(),
+  drainVersion: z.int().optional(),
   deadAt: z.string().optional(),
   fenceProblem: z.string().optional(),
   version: z.string(),
@@ -67,7 +69,9 @@ export class ClusterNodes extends ApiCalls {
 
   /** Stops placing new sessions on a node, which keeps its current ones. Throws a CommandFailure if a deadline is ignored. */
   async drain(name: string, change?: DeadlineChange): Promise<ClusterNode> {
-    const node = nodeBody.parse(await this.client.request('POST', `${pathOf(name)}/drain`, change))
+    const node = nodeBody.parse(
+      await this.client.request('POST', await this.#drainPath(name, 'drain'), change),
+    )
     if (!change?.deadline || node.deadline !== undefined) return node
     const message = `${name} is draining without a deadline, because the node that answered needs an upgrade.`
     throw new CommandFailure('DEADLINE_IGNORED', message)
@@ -75,12 +79,14 @@ export class ClusterNodes extends ApiCalls {
 
   /** Drains a node for good. */
   async retire(name: string, change?: DeadlineChange): Promise<ClusterNode> {
-    return nodeBody.parse(await this.client.request('POST', `${pathOf(name)}/retire`, change))
+    return nodeBody.parse(
+      await this.client.request('POST', await this.#drainPath(name, 'retire'), change),
+    )
   }
 
   /** Allows new sessions on a drained node again. */
   async undrain(name: string): Promise<ClusterNode> {
-    return nodeBody.parse(await this.client.request('POST', `${pathOf(name)}/undrain`))
+    return nodeBody.parse(await this.client.request('POST', await this.#drainPath(name, 'undrain')))
   }
 
   /** Declares that the server of a node is off. */
@@ -93,6 +99,12 @@ export class ClusterNodes extends ApiCalls {
   /** Removes a node that is offline. */
   async remove(name: string): Promise<void> {
     await this.client.request('DELETE', pathOf(name))
+  }
+
+  /** Names the node's state, so that a node that hangs cannot apply the request after a later one. */
+  async #drainPath(name: string, verb: string): Promise<string> {
+    const node = (await this.list()).find((each) => each.name === name)
+    return withSeen(`${pathOf(name)}/${verb}`, { drainVersion: node?.drainVersion })
   }
 }
 

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { withSeen } from '../../system/seen-query.ts'
 import { CommandFailure } from '../failure.ts'
 import { ApiCalls } from './api-calls.ts'
 import { tokenBody } from './own-tokens.ts'
@@ -89,11 +90,25 @@ export class ClusterUsers extends ApiCalls {
     name: string,
     request: { readonly reason: string | null; readonly stopWork: boolean },
   ): Promise<UserDetails> {
-    return detailsBody.parse(await this.client.request('PUT', `${pathOf(name)}/lock`, request))
+    return detailsBody.parse(await this.client.request('PUT', await this.#lockPath(name), request))
   }
 
   async unlock(name: string): Promise<UserDetails> {
-    return detailsBody.parse(await this.client.request('DELETE', `${pathOf(name)}/lock`))
+    return detailsBody.parse(await this.client.request('DELETE', await this.#lockPath(name)))
+  }
+
+  /** Names the user's state, so that a node that hangs cannot apply the request after a later one. */
+  async #lockPath(name: string): Promise<string> {
+    // A role may lack the right to view, and an account can be locked before its first sign-in.
+    const user = await this.client.request('GET', pathOf(name)).catch((error: unknown) => {
+      const isHidden =
+        error instanceof CommandFailure &&
+        ['ADMINISTRATORS_ONLY', 'USER_NOT_FOUND'].includes(error.code)
+      if (isHidden) return {}
+      throw error
+    })
+    const { accessVersion } = z.object({ accessVersion: z.string().optional() }).parse(user)
+    return withSeen(`${pathOf(name)}/lock`, { accessVersion })
   }
 
   async rebind(name: string): Promise<UserDetails> {

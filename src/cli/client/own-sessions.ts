@@ -3,6 +3,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import type { StartJson } from '../../api/sessions/session-json.ts'
 import { BUSY_SIGNS } from '../../sessions/idle/busy-cause.ts'
+import { requestRemoval, requestStop, type SendRequest } from '../../sessions/request-stop.ts'
+import { withSeen } from '../../system/seen-query.ts'
 import { formatTime } from '../../system/formats/format-time.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import { maintenanceBody } from './own-jobs.ts'
@@ -42,7 +44,8 @@ const sessionBody = z.looseObject({
     .object({ sign: z.enum(BUSY_SIGNS), programs: z.array(z.string()), since: z.string() })
     .optional()
     .catch(undefined),
-  version: z.int().optional(),
+  user: z.string().optional(),
+  run: z.int().optional(),
   maintenance: maintenanceBody,
 })
 
@@ -102,8 +105,8 @@ export class OwnSessions extends ApiCalls {
   }
 
   /** Starts a session again that has ended or is lost. It keeps its id. */
-  async restart({ id }: OwnSession): Promise<OwnSession> {
-    const path = `/api/v1/sessions/${id}/restart`
+  async restart({ id, run }: OwnSession): Promise<OwnSession> {
+    const path = withSeen(`/api/v1/sessions/${id}/restart`, { run })
     return sessionBody.parse(await this.client.request('POST', path))
   }
 
@@ -119,14 +122,10 @@ export class OwnSessions extends ApiCalls {
       const message = `You have no resource profile ${profile}. Available: ${names}.`
       throw new CommandFailure('PROFILE_UNKNOWN', message)
     }
-    const path = `/api/v1/sessions/${session.id}`
+    const path = withSeen(`/api/v1/sessions/${session.id}/restart`, { run: session.run })
     const hasEnded = ({ state }: OwnSession) => state === 'Stopped' || state === 'Failed'
-    if (!hasEnded(session)) {
-      // The same request would remove a session that has ended meanwhile.
-      await this.client.request('DELETE', path, undefined, { 'if-match': `"${session.version}"` })
-      await this.until(session, hasEnded, signal)
-    }
-    return sessionBody.parse(await this.client.request('POST', `${path}/restart`, { profile }))
+    if (!hasEnded(session)) await this.until(await this.stop(session, false), hasEnded, signal)
+    return sessionBody.parse(await this.client.request('POST', path, { profile }))
   }
 
   /** Returns the names of the site's apps. */
@@ -181,10 +180,16 @@ export class OwnSessions extends ApiCalls {
     return z.object({ items: z.array(portBody) }).parse(answer).items
   }
 
-  /** Stops a session. Returns undefined if the session had already ended, in which case it was removed from the list. */
-  async stop({ id }: OwnSession, force: boolean): Promise<OwnSession | undefined> {
-    const query = force ? '?force=true' : ''
-    const answer = await this.client.request('DELETE', `/api/v1/sessions/${id}${query}`)
-    return answer === null ? undefined : sessionBody.parse(answer)
+  /** Stops a session. One that has ended stays as it is. */
+  async stop(session: OwnSession, force: boolean): Promise<OwnSession> {
+    return sessionBody.parse(await requestStop(this.#send, session, force))
   }
+
+  /** Removes a session that has ended. */
+  async remove(session: OwnSession): Promise<void> {
+    await requestRemoval(this.#send, session)
+  }
+
+  readonly #send: SendRequest = (method, path, { body, ifMatch } = {}) =>
+    this.client.request(method, `/api/v1${path}`, body, ifMatch ? { 'if-match': ifMatch } : {})
 }

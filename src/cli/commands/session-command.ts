@@ -7,6 +7,7 @@ import {
   keepSession,
   listSessions,
   openSession,
+  removeSession,
   restartSession,
   showPorts,
   showSession,
@@ -91,7 +92,7 @@ export function sessionCommand(context: CliContext): Command {
   const stop = apiCommand('stop', {
     summary: 'stop a session',
     description:
-      'Stops the IDE of a session, and kills it if that takes longer than sessions.stop_timeout_seconds. RStudio gets more time while R saves its workspace. If the session has already ended, the command removes it from the list, and deletes a saved workspace.',
+      'Stops the IDE of a session, and kills it if that takes longer than sessions.stop_timeout_seconds. RStudio gets more time while R saves its workspace. A session that has already ended stays as it is.',
     examples: [
       ['atelier session stop thesis', 'shuts down the IDE cleanly'],
       ['atelier session stop thesis --force', 'kills an IDE that hangs'],
@@ -102,6 +103,18 @@ export function sessionCommand(context: CliContext): Command {
     .option('--of-user <name>', 'for administrators and roles: the owner of the session')
     .action((wanted: string, options: Options & StopOptions) =>
       stopSession(context, wanted, options),
+    )
+
+  const remove = apiCommand('remove', {
+    summary: 'remove a session that has ended',
+    description:
+      'Removes a session that has ended from your list. The variables and unsaved text of RStudio go to your bin. Restoring them on the page Files brings the session back.',
+    examples: [['atelier session remove thesis', 'removes the stopped session named thesis']],
+  })
+    .addArgument(session)
+    .option('--of-user <name>', 'for administrators: the owner of the session')
+    .action((wanted: string, options: Options & StopOptions) =>
+      removeSession(context, wanted, options),
     )
 
   const restart = apiCommand('restart', {
@@ -161,6 +174,7 @@ export function sessionCommand(context: CliContext): Command {
     .description(
       'Your sessions on this machine, as on the home page. The account that runs Atelier needs no sign-in. After "atelier login", or with an API token in the environment, these commands work with any server.',
     )
-  for (const each of [list, show, start, open, keep, stop, restart, ports]) command.addCommand(each)
+  for (const each of [list, show, start, open, keep, stop, restart, remove, ports])
+    command.addCommand(each)
   return command
 }

@@ -19,6 +19,8 @@ export interface RunningWork {
   readonly memoryBytes: number | null
   /** What keeps an unused session active. */
   readonly keptActive: KeptActive | null
+  /** The epoch of a session; null for a job. */
+  readonly run: number | null
 }
 
 /** The current work of one user or of all. */

@@ -27,8 +27,7 @@ const WAITS = [
 ]
 
 const WITHHELD = {
-  missing:
-    'The job has left no document, or it was moved or deleted. A schedule that keeps only its last results deletes the earlier ones.',
+  missing: 'The job has left no document, or it was moved or deleted.',
   unwritten: 'The job has written none of the files for its readers.',
   'too many': 'The job has written more files for its readers than one mail may have.',
   changed: 'A file was changed after the end of the job.',

@@ -79,7 +79,11 @@ function menuPlugin({ IMainMenu }, { Dialog, Notification }, { Menu, Widget }) {
       })
       commands.addCommand('atelier:keep', {
         label: 'Keep This Session for 8 Hours',
-        execute: () => keep(),
+        execute: () =>
+          keep().then(
+            (message) => Notification.success(message, { autoClose: 10_000 }),
+            (error) => Notification.error(error.message, { autoClose: false }),
+          ),
       })
       const menu = new Menu({ commands })
       menu.title.label = 'Atelier'

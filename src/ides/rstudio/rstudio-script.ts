@@ -1,9 +1,8 @@
 import { dirname, join } from 'node:path'
-import { shellQuote } from '../../system/shell-quote.ts'
 import type { IdeContext, OwnProgram } from '../ide.ts'
 import { sessionScript } from '../session-script.ts'
 import type { RSession } from './find-rstudio.ts'
-import { type FrontSettings, STATES } from './front/protocol.ts'
+import type { FrontSettings } from './front/protocol.ts'
 import { SERVER_OPTIONS } from './front/server-options.ts'
 import type { RServer } from './rstudio-server.ts'
 import { STANDARD_SERVER } from './server-installation.ts'
@@ -25,11 +24,6 @@ export function rstudioScript(
   return sessionScript('ides/rstudio/rstudio.sh', context, {
     GIVEN_SETTINGS: JSON.stringify(settings),
   })
-}
-
-/** Returns the script that deletes the state of a session from the home directory. */
-export function removalScript(sessionId: string): string {
-  return `rm -rf -- "$HOME"/${shellQuote(`${STATES}/${sessionId}`)}`
 }
 
 function backendOf(

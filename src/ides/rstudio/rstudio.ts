@@ -12,7 +12,7 @@ import { z } from 'zod'
 import type { Reader } from '../protections.ts'
 import type { RSession } from './find-rstudio.ts'
 import { STATUS_PATH } from './front/protocol.ts'
-import { removalScript, rstudioScript } from './rstudio-script.ts'
+import { rstudioScript } from './rstudio-script.ts'
 import type { RServer } from './rstudio-server.ts'
 
 type RStudioDeps = Omit<IdeDeps, 'find'> & { readonly find: () => Promise<RServer | RSession> }
@@ -29,7 +29,6 @@ export class RStudio implements Ide {
   readonly keepsPrefix = false
   readonly isUse = isRStudioUse
   readonly isUseFrame = isRStudioUseFrame
-  readonly removalScript = removalScript
   readonly cookies =
     /^(?:user-id|user-list-id|user-token|persist-auth|csrf-token|rs-csrf-token|port-token)(?:$|-)/
   readonly #deps: RStudioDeps

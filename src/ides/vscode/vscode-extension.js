@@ -39,7 +39,10 @@ exports.activate = ({ subscriptions, globalState }) => {
     commands.registerCommand('atelier.home', () =>
       env.openExternal(Uri.parse(`${location.origin}/`)),
     ),
-    commands.registerCommand('atelier.keep', keep),
+    commands.registerCommand(
+      'atelier.keep',
+      async () => void window.showInformationMessage(await keep()),
+    ),
     commands.registerCommand('atelier.job', () => openJobDialog(false)),
     commands.registerCommand('atelier.schedule', () => openJobDialog(true)),
   )

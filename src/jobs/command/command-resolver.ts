@@ -12,6 +12,8 @@ interface CommandResolverDeps {
   readonly versions: Pick<Versions, 'choose'>
   readonly ides: Pick<Ides, 'jupyter' | 'jupyterBuild' | 'rPaths' | 'repositories' | 'rserver'>
   readonly texts: Pick<JobTexts, 'get'>
+  /** Returns the ids of a schedule's jobs whose readers may still get a mail. */
+  readonly unmailedJobs?: (schedule: string) => Promise<readonly string[]>
   /** Returns the commands that are currently allowed. */
   readonly commands: () => AllowedCommands
 }
@@ -43,6 +45,10 @@ export class CommandResolver {
       repositories: this.#deps.ides.repositories,
       rserver: this.#deps.ides.rserver,
       text: await this.#deps.texts.get(job.textDigest),
+      ...(job.schedule != null &&
+        job.results?.keep !== undefined && {
+          unmailed: await this.#deps.unmailedJobs?.(job.schedule),
+        }),
       ...(job.kind === 'notebook' && {
         notebooks: {
           jupyter: await this.#deps.ides.jupyter(job.cluster),

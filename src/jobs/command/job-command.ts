@@ -50,6 +50,8 @@ export interface JobContext {
   readonly rserver?: EnvironmentContext['rserver']
   /** The text of the job's file as it was submitted. */
   readonly text?: Buffer | undefined
+  /** The ids of the schedule's jobs whose results must stay for a mail. */
+  readonly unmailed?: readonly string[] | undefined
   /** For notebooks only: Jupyter, and the Python program that runs a notebook with it. */
   readonly notebooks?: {
     readonly jupyter: Pick<Program, 'words' | 'binDirectory'>
@@ -80,6 +82,7 @@ function plainCommand(
     repositories,
     rserver,
     text,
+    unmailed,
     notebooks,
   }: JobContext,
 ): JobCommand {
@@ -102,6 +105,7 @@ function plainCommand(
     kernel: job.kernel,
     id,
     results: job.results,
+    unmailed,
     hasReaders: job.notify?.documentTo !== undefined,
     batch,
     // A schedule keeps an environment of the server, which means nothing in an image.

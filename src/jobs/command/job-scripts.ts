@@ -52,6 +52,8 @@ export interface JobEnvironment extends EnvironmentContext {
   readonly id?: string
   readonly results?: Results | undefined
   readonly hasReaders?: boolean
+  /** The ids of the schedule's jobs whose results must stay for a mail. */
+  readonly unmailed?: readonly string[] | undefined
   /** The path of the environment that the job's schedule keeps. */
   readonly kept?: string
   /** True if the job's schedule is older than kept environments; see released-environment.sh. */
@@ -117,12 +119,14 @@ function resultValues({
   results,
   schedule = '',
   submittedAt,
+  unmailed = [],
 }: JobEnvironment): ShellValues {
   return {
     GIVEN_RESULTS_FOLDER: results?.folder ?? '',
     GIVEN_AFTER_RESULTS: withValues(AFTER_RESULTS, {
       GIVEN_SCHEDULE: schedule,
       GIVEN_KEEP: schedule && String(results?.keep ?? ''),
+      GIVEN_UNMAILED: unmailed.join(' '),
       // These names sort by time.
       GIVEN_RUN: `${submittedAt?.getTime() ?? 0}-${id}`,
     }),

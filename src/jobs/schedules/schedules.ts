@@ -12,6 +12,7 @@ import type { Schedule, ScheduleChoice } from './schedule.ts'
 import { plainCron, type Timing } from './cron.ts'
 import { changesEnvironment, type KeepEnvironment } from './kept-environment.ts'
 import { type Move, withMovedPaths } from './moved-paths.ts'
+import { revisionOf } from './revision.ts'
 import { tickAfter, timingProblem } from './ticks.ts'
 import { plainName } from '../requests/job-variables.ts'
 
@@ -116,15 +117,22 @@ export class Schedules {
 
   /**
    * Changes a schedule. After a new time or a resume, the next run is in the future. Throws like
-   * `createSchedule`.
+   * `createSchedule`, and STATE_CHANGED if the schedule has another revision than `seen`.
    */
   async changeSchedule(
     user: string,
     id: string,
     edit: ScheduleEdit,
     origin?: Origin,
+    seen?: string,
   ): Promise<Schedule> {
-    return this.#update(user, id, (schedule) => this.#changes(schedule, edit), origin)
+    const changesOf = (schedule: Schedule) => {
+      if (seen === undefined || seen === revisionOf(schedule)) return this.#changes(schedule, edit)
+      const message =
+        'This schedule was changed after you opened it, so nothing was saved. Open it again and repeat your edit.'
+      throw new AtelierError('STATE_CHANGED', message)
+    }
+    return this.#update(user, id, changesOf, origin)
   }
 
   /** Returns the user's schedules that name moved paths, and gives them the new ones unless this is a preview. */

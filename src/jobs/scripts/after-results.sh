@@ -47,7 +47,12 @@ keep_last_runs() {
   fi
   set -- "$records"/*
   while [ $# -gt "$GIVEN_KEEP" ]; do
-    [ "$1" = "$records/$GIVEN_RUN" ] || remove_run "$1"
+    # The job knows nothing about the mails of later runs, which may have overtaken it.
+    [ "$1" != "$records/$GIVEN_RUN" ] || break
+    case " $GIVEN_UNMAILED " in
+      *" ${1##*-} "*) say "The results of job ${1##*-} stay until their mail is sent." ;;
+      *) remove_run "$1" ;;
+    esac
     shift
   done
 }

@@ -2,14 +2,14 @@ import type { QueryKey } from '@tanstack/react-query'
 import { useState, type ReactNode } from 'react'
 import { TinyButton } from '../shell/buttons.tsx'
 import { StopWorkDialog } from './stop-work-dialog.tsx'
-import { type NamedWork, workName } from './work-words.ts'
+import { type StoppableWork, workName } from './work-words.ts'
 
 /** The button that stops a user's session or job after a question. It then reloads the list with `listKey`. */
 export function StopWorkButton({
   work,
   listKey,
 }: {
-  work: NamedWork & { id: string }
+  work: StoppableWork
   listKey: QueryKey
 }): ReactNode {
   const [asking, setAsking] = useState(false)

@@ -1,9 +1,11 @@
 import { Checkbox, Text } from '@mantine/core'
-import { useState, type ReactNode } from 'react'
+import type { ReactNode } from 'react'
 import type { QueryKey } from '@tanstack/react-query'
+import { stopSession } from '../api/actions.ts'
 import { useChange } from '../api/use-read.ts'
 import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
-import { type NamedWork, workName } from './work-words.ts'
+import { useDialogState } from '../shell/use-dialog-state.ts'
+import { type StoppableWork, workName } from './work-words.ts'
 
 /** Asks an administrator to confirm before a user's session or job is stopped. Then reloads the list with `listKey`. */
 export function StopWorkDialog({
@@ -11,12 +13,13 @@ export function StopWorkDialog({
   listKey,
   opened,
   onClose,
-}: DialogProps & { work: NamedWork & { id: string }; listKey: QueryKey }): ReactNode {
-  const [force, setForce] = useState(false)
+}: DialogProps & { work: StoppableWork; listKey: QueryKey }): ReactNode {
+  const [force, setForce] = useDialogState(opened, false)
+  const [seen] = useDialogState(opened, work)
   const { kind, user, id } = work
   const stop = useChange<unknown, void>(listKey, (api) =>
     kind === 'session'
-      ? api.request('DELETE', `/sessions/${encodeURIComponent(id)}${force ? '?force=true' : ''}`)
+      ? stopSession(api, seen, force)
       : api.request('POST', `/jobs/${encodeURIComponent(id)}/stop`, { body: { force } }),
   )
   return (

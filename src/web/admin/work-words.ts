@@ -19,6 +19,8 @@ export function whatRuns({ what }: Pick<RunningJson, 'what'>): string {
 
 export type NamedWork = Pick<RunningJson, 'kind' | 'name' | 'user' | 'what'>
 
+export type StoppableWork = NamedWork & Pick<RunningJson, 'id' | 'run'>
+
 /** Names a session or job in a sentence: `the session “thesis” of alice`. */
 export function workName({ kind, name, user, what }: NamedWork): string {
   return `the ${kind} ${name === null ? whatRuns({ what }) : `“${name}”`} of ${user}`

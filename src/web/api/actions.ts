@@ -1,6 +1,8 @@
 import { useMutation, type UseMutationResult } from '@tanstack/react-query'
 import { useLocation } from 'wouter'
 import type { StartJson } from '../../api/sessions/session-json.ts'
+import { requestRemoval, requestStop, type SeenSession } from '../../sessions/request-stop.ts'
+import { withSeen } from '../../system/seen-query.ts'
 import { labelOf } from '../ides/ide-title.ts'
 import { showProblem } from '../shell/show-problem.ts'
 import type { Api } from './api.ts'
@@ -37,8 +39,8 @@ export function useRestartSession(): UseMutationResult<SessionView, Error, Sessi
   const { api, cache } = useServices()
   const [, navigate] = useLocation()
   return useMutation({
-    mutationFn: ({ id }: SessionView) =>
-      api.request<SessionView>('POST', `/sessions/${id}/restart`),
+    mutationFn: ({ id, run }: SessionView) =>
+      api.request<SessionView>('POST', withSeen(`/sessions/${id}/restart`, { run })),
     onSuccess: async (session) => {
       await cache.apply(session)
       navigate(`/sessions/${session.id}`)
@@ -67,17 +69,39 @@ export function useRenameSession(): SessionChange<{ name: string }> {
   )
 }
 
-/** Stops a session, by force if wanted; removes one that has ended. */
+/** Stops a session, by force if wanted. */
 export function useStopSession(): SessionChange<{ force?: boolean }> {
-  return useSessionChange('stopped', (api, path, { force }) =>
-    api.request('DELETE', force ? `${path}?force=true` : path),
+  return useSessionChange('stopped', (api, _path, { session, force = false }) =>
+    stopSession(api, session, force),
   )
+}
+
+/** Removes a session that has ended. */
+export function useRemoveSession(): SessionChange<object> {
+  return useSessionChange('removed', (api, _path, { session }) => removeSession(api, session))
+}
+
+export async function stopSession(
+  api: Api,
+  session: SeenSession,
+  force: boolean,
+): Promise<SessionView> {
+  return (await requestStop(api.request.bind(api), session, force)) as SessionView
+}
+
+export async function removeSession(api: Api, session: SeenSession): Promise<null> {
+  await requestRemoval(api.request.bind(api), session)
+  return null
 }
 
 /** Changes a session, and shows the answer in all lists. `done` completes "… could not be". */
 export function useSessionChange<Wish>(
   done: string,
-  send: (api: Api, path: string, request: Wish) => Promise<SessionView | null>,
+  send: (
+    api: Api,
+    path: string,
+    request: Wish & { session: SessionView },
+  ) => Promise<SessionView | null>,
 ): SessionChange<Wish> {
   const { api, cache } = useServices()
   return useMutation({

@@ -36,6 +36,8 @@ interface RequestOptions {
   readonly signal?: AbortSignal
   /** The header Range. */
   readonly range?: string
+  /** The header If-Match. */
+  readonly ifMatch?: string
 }
 
 /** Calls the server's API. Every failure is an ApiError; a 401 also calls `onNotSignedIn`. */
@@ -97,7 +99,7 @@ export class Api {
   async #send(
     method: string,
     path: string,
-    { body, idempotencyKey, signal, range }: RequestOptions,
+    { body, idempotencyKey, signal, range, ifMatch }: RequestOptions,
   ): Promise<Response> {
     // Pages of sessions can forge the events that tabs share, so an id in the path may lead to another operation.
     if (/^[^?]*(?:[\\\t\n\r]|\/(?:\.|%2e){2}(?:[/?#]|\s*$))/i.test(path)) {
@@ -111,6 +113,7 @@ export class Api {
           'content-type': 'application/json',
           ...(this.#deps.isPersonHere() ? { 'x-atelier-person': 'true' } : {}),
           ...(this.#deps.pageKey === undefined ? {} : { 'x-atelier-page': this.#deps.pageKey }),
+          ...(ifMatch === undefined ? {} : { 'if-match': ifMatch }),
           ...(range === undefined ? {} : { range }),
           ...(idempotencyKey === undefined ? {} : { 'idempotency-key': idempotencyKey }),
         },

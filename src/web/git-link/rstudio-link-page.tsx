@@ -2,7 +2,7 @@ import { Button, Group, Stack, Text } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import { Link, useLocation } from 'wouter'
-import { useCreateSession } from '../api/actions.ts'
+import { stopSession, useCreateSession } from '../api/actions.ts'
 import { useSessions } from '../api/queries.ts'
 import { useServices } from '../api/services.tsx'
 import { labelOf } from '../ides/ide-title.ts'
@@ -29,7 +29,7 @@ export function RStudioLinkPage(): ReactNode {
   const confirm = useMutation({
     async mutationFn() {
       // First, because it counts toward the user's limit of sessions.
-      if (puller) await api.request('DELETE', `/sessions/${puller.id}`)
+      if (puller) await stopSession(api, puller, false)
       if (rstudio) return navigate(`/sessions/${rstudio.id}`)
       const home = await api.request<{ path: string }>('GET', '/me/home')
       await create.mutateAsync({ ide: 'rstudio', folder: folder ? `${home.path}/${folder}` : null })

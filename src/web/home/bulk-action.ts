@@ -7,7 +7,7 @@ export type BulkAction = (typeof BULK_ACTIONS)[number]
 
 const COMPUTING_PERCENT = 5
 
-/** True if the action applies to a session in this state. A stop would remove a session that has ended. */
+/** True if the action applies to a session in this state. */
 export function isMeant(action: BulkAction, { state }: Pick<SessionView, 'state'>): boolean {
   switch (action) {
     case 'stop':

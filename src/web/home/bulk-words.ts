@@ -25,7 +25,7 @@ export const BULK_WORDS: Readonly<Record<BulkAction, BulkWords>> = {
     doing: 'Removing',
     done: 'removed',
     outcome:
-      'Removes the sessions and their logs from this list, and the saved variables and unsaved text of RStudio sessions. Your files are kept. This cannot be undone.',
+      'Removes the sessions and their logs from this list. Your files are kept. RStudio sessions go to the bin on the page Files, with their variables and unsaved text.',
     isDangerous: false,
     isRed: true,
   },

@@ -1,5 +1,6 @@
 import { Button } from '@mantine/core'
 import { type ReactNode, useDeferredValue, useMemo, useRef, useState } from 'react'
+import { removeSession, stopSession } from '../api/actions.ts'
 import { useMe } from '../api/queries.ts'
 import { useServices } from '../api/services.tsx'
 import type { SessionView } from '../api/session-view.ts'
@@ -111,10 +112,11 @@ function useSessionBulk(): Bulk<SessionView, BulkAction> {
     computes: (session) => (isComputing(session) ? session.cpuPercent : null),
     Details: RiskDetails,
     latest: (session) => cache.latest(session.id) ?? session,
-    act: async (action, { id }) => {
-      const path = `/sessions/${id}${action === 'force' ? '?force=true' : ''}`
-      const answer = await api.request<SessionView | null>('DELETE', path)
-      await (answer === null ? cache.remove(id) : cache.apply(answer))
+    act: async (action, session) => {
+      if (action !== 'remove')
+        return cache.apply(await stopSession(api, session, action === 'force'))
+      await removeSession(api, session)
+      await cache.remove(session.id)
     },
   }
 }

@@ -11,7 +11,7 @@ import {
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import { savesWorkspace } from '../../sessions/session.ts'
-import { useStopSession } from '../api/actions.ts'
+import { useRemoveSession } from '../api/actions.ts'
 import { useLimits } from '../api/queries.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { labelOf } from '../ides/ide-title.ts'
@@ -70,7 +70,7 @@ export function RunningMenu({ session }: { session: SessionView }): ReactNode {
 export function EndedMenu({ session }: { session: SessionView }): ReactNode {
   const [reading, read] = useDisclosure(false)
   const [asking, ask] = useDisclosure(false)
-  const remove = useStopSession()
+  const remove = useRemoveSession()
   const hasWorkspace = savesWorkspace(session)
   return (
     <>
@@ -96,8 +96,8 @@ export function EndedMenu({ session }: { session: SessionView }): ReactNode {
         onClose={ask.close}
       >
         <Text>
-          This deletes the variables that R has saved, and text that you have not saved. Your files
-          are kept. This cannot be undone.
+          The session goes to the bin on the page Files, with the variables that R has saved and
+          text that you have not saved. You can restore it there. Your files are kept.
         </Text>
       </QuestionDialog>
     </>

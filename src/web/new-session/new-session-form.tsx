@@ -2,6 +2,7 @@ import { Alert, Button, Stack, TextInput } from '@mantine/core'
 import { IconInfoCircle } from '@tabler/icons-react'
 import { type FormEvent, type ReactNode, useEffect, useRef, useState } from 'react'
 import type { IdeName } from '../../config/ide-names.ts'
+import { ApiError } from '../api/api.ts'
 import { useCreateSession } from '../api/actions.ts'
 import { useHome, useIdes, useLimits, useSessionChoices, useSessions } from '../api/queries.ts'
 import { fullPath, pathProblem } from '../files/home-paths.ts'
@@ -25,7 +26,6 @@ import { describeNeeds, offerOfApp } from './ide-offers.ts'
 import { offeredVersions, usesLanguage } from './offered-versions.ts'
 import { offeredIde, rememberIde } from './remembered-ide.ts'
 import { sessionsLeft, type SessionsLeft } from './sessions-left.ts'
-import { useFolderCheck } from './use-folder-check.ts'
 import { useVersionChoice, VersionChoice } from './version-choice.tsx'
 import { Problem } from '../shell/load-problem.tsx'
 
@@ -50,9 +50,11 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
     isRstudio: chosen === 'rstudio',
   })
   const create = useCreateSession()
-  const folderCheck = useFolderCheck()
-  const isPending = create.isPending || folderCheck.isPending
-  const reported = problemsByField(create.error, RESOURCE_FIELDS)
+  const { isPending } = create
+  const isFolderRefused =
+    create.error instanceof ApiError &&
+    ['FOLDER_NOT_FOUND', 'FOLDER_CLOSED'].includes(create.error.code)
+  const reported = problemsByField(isFolderRefused ? null : create.error, RESOURCE_FIELDS)
   const [tried, setTried] = useState(false)
   const problem = useRef<HTMLDivElement>(null)
   const form = useRef<HTMLFormElement>(null)
@@ -68,7 +70,7 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
     const first = form.current?.querySelector<HTMLElement>('[aria-invalid="true"]')
     if (first != null) first.focus()
     else problem.current?.scrollIntoView({ block: 'nearest' })
-  }, [tried, create.error, folderCheck.missing])
+  }, [tried, create.error])
 
   // Preselected once: the choice must not change when another IDE becomes ready.
   if (chosen === null && offered !== undefined) {
@@ -98,11 +100,7 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
       python,
       ...resources.wanted,
     }
-    const start = () =>
-      create.mutate(name.trim() === '' ? wanted : { ...wanted, name: name.trim() })
-    // Other clusters and images may have folders that the page Files cannot see.
-    if (place.folder === undefined || runsElsewhere(resources) || siteImageOf(resources)) start()
-    else folderCheck.run(place.folder, start)
+    create.mutate(name.trim() === '' ? wanted : { ...wanted, name: name.trim() })
   }
 
   return (
@@ -125,7 +123,7 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
             start={null}
             onChange={setFolder}
             error={
-              folderCheck.missing === folder.trim()
+              isFolderRefused && create.variables?.folder === folder.trim()
                 ? 'This folder does not exist, or you cannot read it.'
                 : tried
                   ? pathProblem(folder)

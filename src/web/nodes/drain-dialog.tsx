@@ -1,9 +1,10 @@
 import { Text, TextInput } from '@mantine/core'
-import { type ReactNode, useState } from 'react'
+import { type ReactNode, useRef } from 'react'
 import type { NodeJson } from '../../api/nodes/node-json.ts'
 import { formatTime } from '../../system/formats/format-time.ts'
-import { sessionCount } from '../home/bulk-words.ts'
 import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
+import { useDialogState } from '../shell/use-dialog-state.ts'
+import { stayingWork } from './node-words.ts'
 import { useDrainNode } from './use-nodes.ts'
 
 const WITH_DEADLINE =
@@ -22,8 +23,11 @@ export function DrainDialog({
   isLast: boolean
   onGone: () => void
 }): ReactNode {
-  const { name, sessions, draining, deadline } = node
-  const [typed, setTyped] = useState<{ at?: string; reason?: string }>({})
+  const [seen] = useDialogState(opened, node)
+  const { name, draining, deadline } = seen
+  const [typed, setTyped] = useDialogState<{ at?: string; reason?: string }>(opened, {})
+  const [isIncomplete, setIncomplete] = useDialogState(opened, false)
+  const field = useRef<HTMLInputElement>(null)
   const {
     at = deadline ? formatTime(deadline.at).slice(0, 16) : '',
     reason = deadline?.reason ?? '',
@@ -32,6 +36,13 @@ export function DrainDialog({
     'drain',
     at === '' ? { deadline: null } : { deadline: new Date(at), reason },
   )
+  const confirm = (): void => {
+    // A date without a time has the value of an empty field.
+    const isBad = field.current?.validity.badInput === true
+    setIncomplete(isBad)
+    if (isBad) field.current?.focus()
+    else drain.mutate(seen, { onSuccess: onClose })
+  }
   return (
     <QuestionDialog
       title={draining ? `Deadline of ${name}` : `Drain ${name}?`}
@@ -40,20 +51,19 @@ export function DrainDialog({
       pending={drain.isPending}
       error={drain.error}
       opened={opened}
-      onConfirm={() => drain.mutate(node, { onSuccess: onClose })}
+      onConfirm={confirm}
       onClose={onClose}
-      onGone={() => {
-        setTyped({})
-        onGone()
-      }}
+      onGone={onGone}
     >
       <Text>
         {at === ''
-          ? `The node will get no new sessions. ${staying(sessions)} You can undo this at any time.`
+          ? `The node will get no new sessions. ${stayingWork(node)} You can undo this at any time.`
           : WITH_DEADLINE}
       </Text>
       <TextInput
+        ref={field}
         type="datetime-local"
+        error={isIncomplete && at === '' && 'Enter both the date and the time, or clear the field.'}
         label="Deadline"
         description="In your time zone. Empty: sessions and jobs run until they end."
         value={at}
@@ -74,9 +84,4 @@ export function DrainDialog({
       )}
     </QuestionDialog>
   )
-}
-
-function staying(sessions: number): string {
-  if (sessions === 0) return 'It has no sessions, so you can stop it right away.'
-  return `Its ${sessionCount(sessions)} ${sessions === 1 ? 'keeps' : 'keep'} running.`
 }

@@ -6,6 +6,7 @@ import type { NodeJson } from '../../api/nodes/node-json.ts'
 import { sessionCount } from '../home/bulk-words.ts'
 import { useKeptFocus } from '../list/use-kept-focus.ts'
 import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
+import { useDialogState } from '../shell/use-dialog-state.ts'
 import { showProblem } from '../shell/show-problem.ts'
 import { SmallButton } from '../shell/buttons.tsx'
 import styles from './nodes.module.css'
@@ -101,6 +102,7 @@ function DeadDialog({
   ...dialog
 }: DialogProps & { node: NodeJson; onGone: () => void }): ReactNode {
   const declare = useDeclareDead()
+  const [seen] = useDialogState(dialog.opened, node)
   return (
     <QuestionDialog
       {...dialog}
@@ -110,7 +112,7 @@ function DeadDialog({
       problem={`${node.name} could not be declared dead`}
       pending={declare.isPending}
       error={declare.error}
-      onConfirm={() => declare.mutate(node, { onSuccess: dialog.onClose })}
+      onConfirm={() => declare.mutate(seen, { onSuccess: dialog.onClose })}
     >
       <Text>Its sessions start again on other nodes, and its running jobs fail.</Text>
       <Text>
@@ -129,6 +131,7 @@ function RemoveDialog({
   onGone,
 }: DialogProps & { node: NodeJson; onGone: () => void }): ReactNode {
   const remove = useRemoveNode()
+  const [seen] = useDialogState(opened, node)
   const { name, sessions } = node
   return (
     <QuestionDialog
@@ -139,7 +142,7 @@ function RemoveDialog({
       pending={remove.isPending}
       error={remove.error}
       opened={opened}
-      onConfirm={() => remove.mutate(node, { onSuccess: onClose })}
+      onConfirm={() => remove.mutate(seen, { onSuccess: onClose })}
       onClose={onClose}
       onGone={onGone}
     >

@@ -15,6 +15,7 @@ import type { NodeJson } from '../../api/nodes/node-json.ts'
 import type { ShownState } from '../../nodes/node-summary.ts'
 import { formatMs } from '../format/format-time.ts'
 import { sessionCount } from '../home/bulk-words.ts'
+import { counted } from '../list/bulk.ts'
 import { Ago } from '../shell/ago.tsx'
 import { IconButton } from '../shell/buttons.tsx'
 import { Cell, Unknown } from '../shell/card-cell.tsx'
@@ -90,6 +91,7 @@ export function NodeRow({
               {opened ? <IconChevronDown size={18} /> : <IconChevronRight size={18} />}
             </IconButton>
           </span>
+          {node.jobs > 0 && <FinePrint>and {counted('job', node.jobs)}</FinePrint>}
         </Cell>
         <Cell label="Load" className={styles['cell']}>
           {here && load !== null ? (

@@ -2,6 +2,7 @@ import type { NodeJson } from '../../api/nodes/node-json.ts'
 import { type NodeSummary, type ShownState, summarizeNode } from '../../nodes/node-summary.ts'
 import { formatMoment } from '../format/format-moment.ts'
 import { sessionCount } from '../home/bulk-words.ts'
+import { counted } from '../list/bulk.ts'
 
 export const NODE_WORDS: Readonly<Record<ShownState, string>> = {
   ready: 'Ready',
@@ -86,4 +87,14 @@ export function changedNodes(before: readonly NodeJson[], now: readonly NodeJson
       .map((node) => `${node.name} is now ${NODE_WORDS[stateOf(node)]}.`),
     ...before.filter(({ name }) => !names.has(name)).map(({ name }) => `${name} was removed.`),
   ].join(' ')
+}
+
+/** Says what keeps running on a node that is drained without a deadline. */
+export function stayingWork({ sessions, jobs }: Pick<NodeJson, 'sessions' | 'jobs'>): string {
+  if (sessions + jobs === 0) return 'It has no sessions and no jobs, so you can stop it right away.'
+  const work = [
+    ...(sessions > 0 ? [sessionCount(sessions)] : []),
+    ...(jobs > 0 ? [counted('job', jobs)] : []),
+  ]
+  return `Its ${work.join(' and ')} ${sessions + jobs === 1 ? 'keeps' : 'keep'} running.`
 }

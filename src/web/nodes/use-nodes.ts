@@ -6,6 +6,7 @@ import {
 } from '@tanstack/react-query'
 import type { NodeJson, NodeSessionJson } from '../../api/nodes/node-json.ts'
 import type { DeadlineChange } from '../../nodes/cluster-node.ts'
+import { withSeen } from '../../system/seen-query.ts'
 import { useServices } from '../api/services.tsx'
 import { KEYS } from '../api/session-cache.ts'
 import { useChange, useItems } from '../api/use-read.ts'
@@ -34,8 +35,13 @@ export function useDrainNode(
   const { api } = useServices()
   const queries = useQueryClient()
   return useMutation({
-    mutationFn: ({ name }: NodeJson) =>
-      api.request<NodeJson>('POST', `/nodes/${encodeURIComponent(name)}/${verb}`, body && { body }),
+    mutationFn: ({ name, drainVersion }: NodeJson) =>
+      api.request<NodeJson>(
+        'POST',
+        withSeen(`/nodes/${encodeURIComponent(name)}/${verb}`, { drainVersion }),
+        body && { body },
+      ),
+    onError: () => queries.invalidateQueries({ queryKey: KEYS.nodes }),
     onSuccess: (node) =>
       queries.setQueryData<readonly NodeJson[]>(KEYS.nodes, (known) =>
         known?.map((each) => (each.name === node.name ? node : each)),
@@ -44,13 +50,16 @@ export function useDrainNode(
 }
 
 export function useRemoveNode(): UseMutationResult<null, Error, NodeJson> {
-  return useChange(KEYS.nodes, (api, { name }) =>
-    api.request<null>('DELETE', `/nodes/${encodeURIComponent(name)}`),
+  return useChange(KEYS.nodes, (api, { name, startedAt }) =>
+    api.request<null>('DELETE', withSeen(`/nodes/${encodeURIComponent(name)}`, { startedAt })),
   )
 }
 
 export function useDeclareDead(): UseMutationResult<NodeJson, Error, NodeJson> {
-  return useChange(KEYS.nodes, (api, { name }) =>
-    api.request<NodeJson>('POST', `/nodes/${encodeURIComponent(name)}/declare-dead`),
+  return useChange(KEYS.nodes, (api, { name, startedAt }) =>
+    api.request<NodeJson>(
+      'POST',
+      withSeen(`/nodes/${encodeURIComponent(name)}/declare-dead`, { startedAt }),
+    ),
   )
 }

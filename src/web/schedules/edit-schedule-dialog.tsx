@@ -38,13 +38,15 @@ export function EditScheduleDialog({
 }
 
 function EditForm({
-  schedule,
+  schedule: latest,
   onClose,
 }: {
   schedule: ScheduleView
   onClose: () => void
 }): ReactNode {
-  const { request } = schedule
+  // The form sends all fields, so it must name the revision from which it was filled.
+  const [schedule] = useState(latest)
+  const { request, revision } = schedule
   const [name, setName] = useState(schedule.name)
   const [timing, setTiming] = useState<TimingDraft>(() => ({
     choice: parseCronChoice(schedule.cron),
@@ -74,7 +76,7 @@ function EditForm({
       ...rules,
       request: { ...form.changes(request), ...(isKeeping && !keeps && { python: DEFAULT_ID }) },
     }
-    change.mutate({ schedule, changes }, { onSuccess: onClose })
+    change.mutate({ schedule, changes, revision }, { onSuccess: onClose })
   }
   return (
     <form onSubmit={onSubmit} noValidate>

@@ -6,6 +6,7 @@ import {
   type UseQueryResult,
 } from '@tanstack/react-query'
 import { useLocation } from 'wouter'
+import { withSeen } from '../../system/seen-query.ts'
 import type { JobView } from '../api/job-view.ts'
 import { useServices } from '../api/services.tsx'
 import type { Items } from '../api/session-view.ts'
@@ -69,13 +70,19 @@ export function useCreateSchedule(
 export function useChangeSchedule({ quiet = false }: { quiet?: boolean } = {}): UseMutationResult<
   ScheduleView,
   Error,
-  { readonly schedule: ScheduleView; readonly changes: ScheduleChanges }
+  {
+    readonly schedule: ScheduleView
+    readonly changes: ScheduleChanges
+    readonly revision?: string | undefined
+  }
 > {
   const { api } = useServices()
   const read = useRead()
   return useMutation({
-    mutationFn: ({ schedule, changes }) =>
-      api.request<ScheduleView>('PATCH', `/schedules/${schedule.id}`, { body: changes }),
+    mutationFn: ({ schedule, changes, revision }) =>
+      api.request<ScheduleView>('PATCH', withSeen(`/schedules/${schedule.id}`, { revision }), {
+        body: changes,
+      }),
     onSettled: read,
     onError: (error, { schedule }) => {
       if (!quiet) showProblem(`${schedule.name} could not be changed`, error)

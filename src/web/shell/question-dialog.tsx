@@ -2,6 +2,7 @@ import { Button, Modal, Stack } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { DialogButtons } from './buttons.tsx'
 import { Problem } from './load-problem.tsx'
+import { useDialogState } from './use-dialog-state.ts'
 
 export interface DialogProps {
   opened: boolean
@@ -33,6 +34,7 @@ export function QuestionDialog({
   onConfirm: () => void
   onGone?: () => void
 }): ReactNode {
+  const [earlierError] = useDialogState(opened, error)
   return (
     <Modal
       opened={opened}
@@ -43,7 +45,9 @@ export function QuestionDialog({
     >
       <Stack gap="md">
         {children}
-        {error !== null && <Problem title={problem}>{error.message}</Problem>}
+        {error !== null && error !== earlierError && (
+          <Problem title={problem}>{error.message}</Problem>
+        )}
         <DialogButtons onCancel={onClose} isQuestion>
           <Button {...(dangerous && { color: 'red.9' })} loading={pending} onClick={onConfirm}>
             {button}

@@ -12,6 +12,7 @@ import type { UseMutationResult } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
 import type { TeamJson } from '../../api/teams/team-json.ts'
 import { TEAM_ROLES } from '../../teams/team.ts'
+import { withSeen } from '../../system/seen-query.ts'
 import { SmallButton } from '../shell/buttons.tsx'
 import { UnchangedEntries } from './unchanged-entries.tsx'
 import { UserName } from '../users/user-name.tsx'
@@ -33,7 +34,10 @@ export function TeamMembers(props: {
   const { team, user, mayManage, change } = props
   const [added, setAdded] = useState({ name: '', role: 'editor' })
   const path = `/${team.name}`
-  const about = (member: string) => `${path}/members/${encodeURIComponent(member.trim())}`
+  const about = (member: string) =>
+    withSeen(`${path}/members/${encodeURIComponent(member.trim())}`, {
+      was: team.members.find(({ name }) => name === member)?.role,
+    })
   const give = (member: string, role: string, onSuccess = () => {}) =>
     change.mutate({ method: 'PUT', path: about(member), body: { role } }, { onSuccess })
   const isBusy = change.isPending && `${change.variables.path}/`.startsWith(`${path}/`)

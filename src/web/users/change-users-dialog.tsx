@@ -2,6 +2,7 @@ import { Button, Checkbox, List, Modal, Progress, ScrollArea, Text, TextInput } 
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState, type ReactNode } from 'react'
 import type { UserJson } from '../../api/users/user-json.ts'
+import { withSeen } from '../../system/seen-query.ts'
 import { useServices } from '../api/services.tsx'
 import { QuestionDialog } from '../shell/question-dialog.tsx'
 import { USERS_KEY, userPath } from './use-users.ts'
@@ -12,7 +13,7 @@ export const CHANGES = {
     request: ['PUT', '/lock'],
     rule: 'lock',
     effect:
-      'This ends their sign-ins, revokes their API tokens, pauses their schedules and closes their shared apps.',
+      'This ends their sign-ins, revokes their API tokens, pauses their schedules, cancels their jobs that wait and closes their shared apps.',
   },
   Unlock: {
     request: ['DELETE', '/lock'],
@@ -47,6 +48,9 @@ export function ChangeUsersDialog({
   const { request, effect } = CHANGES[change]
   // The names stay as they were shown, also if the list behind the dialog changes.
   const [names, setNames] = useState(() => users.map(({ name }) => name))
+  const [versions] = useState(
+    () => new Map(users.map(({ name, accessVersion }) => [name, accessVersion])),
+  )
   const [lock, setLock] = useState({ reason: '', stopWork: false })
   const [count, setCount] = useState(0)
   const [warnings, setWarnings] = useState<readonly string[]>([])
@@ -57,8 +61,9 @@ export function ChangeUsersDialog({
       const said = [...warnings]
       for (const [index, name] of names.entries()) {
         setCount(index)
+        const path = withSeen(userPath(name) + request[1], { accessVersion: versions.get(name) })
         await api
-          .request<{ warnings?: string[] }>(request[0], userPath(name) + request[1], { body })
+          .request<{ warnings?: string[] }>(request[0], path, { body })
           .then((answer) => said.push(...(answer.warnings ?? [])))
           .catch((error: Error) => failed.set(name, error.message))
       }

@@ -1,23 +1,22 @@
 import { Checkbox, Text, TextInput } from '@mantine/core'
-import { useState, type ReactNode } from 'react'
+import type { ReactNode } from 'react'
 import type { UserJson } from '../../api/users/user-json.ts'
 import { formatCount } from '../../system/formats/format-count.ts'
 import { useMay } from '../admin/use-may.ts'
 import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
+import { useDialogState } from '../shell/use-dialog-state.ts'
 import { useChangeUser } from './use-users.ts'
 
 const STOPPING = 'Unsaved work may be lost.'
 
 /** Locks a user, and offers to stop the user's work. For a locked user, it only stops the work. */
-export function LockDialog({
-  user: { name, lock, counts },
-  opened,
-  onClose,
-}: DialogProps & { user: UserJson }): ReactNode {
+export function LockDialog({ user, opened, onClose }: DialogProps & { user: UserJson }): ReactNode {
+  const { name, counts } = user
+  const [{ lock, accessVersion }] = useDialogState(opened, user)
   const change = useChangeUser(name)
   const mayStop = useMay()('stop')
-  const [reason, setReason] = useState('')
-  const [stopWork, setStopWork] = useState(false)
+  const [reason, setReason] = useDialogState(opened, '')
+  const [stopWork, setStopWork] = useDialogState(opened, false)
   const isLocked = lock !== null
   const body = { reason: reason.trim() || null, stopWork: stopWork || isLocked }
   const work = `${formatCount(counts.sessions, 'session')} and ${formatCount(counts.jobs, 'job')}`
@@ -31,14 +30,9 @@ export function LockDialog({
       error={change.error}
       opened={opened}
       onConfirm={() =>
-        change.mutate({ method: 'PUT', path: '/lock', body }, { onSuccess: onClose })
+        change.mutate({ method: 'PUT', path: '/lock', body, accessVersion }, { onSuccess: onClose })
       }
       onClose={onClose}
-      onGone={() => {
-        change.reset()
-        setReason('')
-        setStopWork(false)
-      }}
     >
       {isLocked ? (
         <Text>
@@ -47,8 +41,9 @@ export function LockDialog({
       ) : (
         <>
           <Text>
-            This ends all sign-ins and open tabs, revokes the API tokens, pauses the schedules and
-            closes the shared apps. {name} cannot sign in until you unlock the name.
+            This ends all sign-ins and open tabs, revokes the API tokens, pauses the schedules,
+            cancels the jobs that wait and closes the shared apps. {name} cannot sign in until you
+            unlock the name.
           </Text>
           <TextInput
             label="Reason"

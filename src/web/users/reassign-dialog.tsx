@@ -1,21 +1,23 @@
 import { Radio, Stack, Text, TextInput } from '@mantine/core'
 import { notifications } from '@mantine/notifications'
-import { useState, type ReactNode } from 'react'
+import type { ReactNode } from 'react'
 import type { UserJson } from '../../api/users/user-json.ts'
 import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
+import { useDialogState } from '../shell/use-dialog-state.ts'
 import { useChangeUser } from './use-users.ts'
 
 /** Gives a name to the new identity of the same person, or to another person. A former user has only data to reassign. */
 export function ReassignDialog({
-  user: { name, access },
+  user,
   opened,
   onClose,
 }: DialogProps & { user: UserJson }): ReactNode {
+  const [{ name, access, accessVersion }] = useDialogState(opened, user)
   const change = useChangeUser(name)
   const isFormer = access === 'former'
   // The default gives a stranger nothing.
-  const [path, setPath] = useState('/release')
-  const [dataTo, setDataTo] = useState('')
+  const [path, setPath] = useDialogState(opened, '/release')
+  const [dataTo, setDataTo] = useDialogState(opened, '')
   const body = path === '/release' ? { body: { dataTo: dataTo.trim() || null } } : {}
   const onSuccess = (answer: unknown) => {
     const { warnings = [] } = answer as { readonly warnings?: readonly string[] }
@@ -38,9 +40,10 @@ export function ReassignDialog({
       pending={change.isPending}
       error={change.error}
       opened={opened}
-      onConfirm={() => change.mutate({ method: 'POST', path, ...body }, { onSuccess })}
+      onConfirm={() =>
+        change.mutate({ method: 'POST', path, accessVersion, ...body }, { onSuccess })
+      }
       onClose={onClose}
-      onGone={change.reset}
     >
       {!isFormer && (
         <Radio.Group label="The name goes to" value={path} onChange={setPath}>

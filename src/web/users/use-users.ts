@@ -8,6 +8,7 @@ import {
 } from '@tanstack/react-query'
 import { useEffect } from 'react'
 import type { UserDetailsJson, UserJson } from '../../api/users/user-json.ts'
+import { withSeen } from '../../system/seen-query.ts'
 import { useServices } from '../api/services.tsx'
 import type { Page } from '../api/session-view.ts'
 import { useChange, useRead } from '../api/use-read.ts'
@@ -24,6 +25,8 @@ interface UserChange {
   readonly method: 'PUT' | 'POST' | 'DELETE'
   readonly path: string
   readonly body?: object
+  /** The state of the user on which the change rests. */
+  readonly accessVersion?: string | undefined
 }
 
 /** Returns the address of a user's page. The name is in the query, where any character survives the router. */
@@ -60,8 +63,8 @@ export function useUser(name: string): UseQueryResult<UserDetailsJson> {
 
 /** Changes a user, and reads the users again. The caller reports a failure. */
 export function useChangeUser(name: string): UseMutationResult<unknown, Error, UserChange> {
-  return useChange([USERS_KEY], (api, { method, path, body }) =>
-    api.request<unknown>(method, userPath(name) + path, { body }),
+  return useChange([USERS_KEY], (api, { method, path, body, accessVersion }) =>
+    api.request<unknown>(method, withSeen(userPath(name) + path, { accessVersion }), { body }),
   )
 }
 

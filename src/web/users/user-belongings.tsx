@@ -37,14 +37,14 @@ export function UserBelongings({ user }: { user: UserDetailsJson }): ReactNode {
     <div className={styles['lists']}>
       <List
         title="Sessions"
-        items={user.sessions.map(({ id, name, ide, state }) => ({
+        items={user.sessions.map(({ id, name, ide, state, run }) => ({
           id,
           title: name ?? id,
           note: `${whatRuns({ what: ide })}, ${state}, id ${id}`,
           action: may('stop') && (
             <StopWorkButton
               listKey={[USERS_KEY]}
-              work={{ kind: 'session', id, name, user: user.name, what: ide }}
+              work={{ kind: 'session', id, name, run, user: user.name, what: ide }}
             />
           ),
         }))}

@@ -74,7 +74,7 @@ function Actions({ user }: { user: UserDetailsJson }): ReactNode {
   const close = () => setAsking(null)
   const onUnlock = () =>
     unlock.mutate(
-      { method: 'DELETE', path: '/lock' },
+      { method: 'DELETE', path: '/lock', accessVersion: user.accessVersion },
       { onError: (error) => showProblem(`${user.name} could not be unlocked`, error) },
     )
   if (isSelf) return null

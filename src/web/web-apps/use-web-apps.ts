@@ -5,6 +5,7 @@ import {
   type UseQueryResult,
 } from '@tanstack/react-query'
 import type { Items } from '../api/session-view.ts'
+import { withSeen } from '../../system/seen-query.ts'
 import { useServices } from '../api/services.tsx'
 import { showProblem } from '../shell/show-problem.ts'
 import { useRead, useItems } from '../api/use-read.ts'
@@ -55,14 +56,14 @@ export function useWebApps(id: string, wanted: boolean): UseQueryResult<WebAppLi
 export function useShareApp(
   id: string,
 ): UseMutationResult<unknown, Error, { port: number; audience: AppAudience | null }> {
-  const { api } = useServices()
+  const { api, cache } = useServices()
   const queries = useQueryClient()
   return useMutation({
     mutationFn: ({ port, audience }: { port: number; audience: AppAudience | null }) => {
       const path = `/sessions/${encodeURIComponent(id)}/ports/${port}/sharing`
       return audience === null
         ? api.request('DELETE', path)
-        : api.request('PUT', path, { body: audience })
+        : api.request('PUT', withSeen(path, { run: cache.latest(id)?.run }), { body: audience })
     },
     onError: (error, { audience }) =>
       showProblem(

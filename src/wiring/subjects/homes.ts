@@ -4,6 +4,7 @@ import { fileVersionRoutes } from '../../api/files/file-versions.ts'
 import { fileRoutes } from '../../api/files/files.ts'
 import { LocalFileServers } from '../../api/files/local-file-servers.ts'
 import { runInHelper } from '../../api/files/run-in-helper.ts'
+import { SessionBin } from '../../api/files/session-bin.ts'
 import { transferRoutes } from '../../api/files/transfers.ts'
 import type { Audit } from '../../audit/audit-event.ts'
 import type { Clients } from '../../auth/clients.ts'
@@ -21,8 +22,10 @@ import { runAsBy, type ScriptKind } from '../../sessions/run-as.ts'
 import { type Account, findAccount } from '../../system/accounts/accounts.ts'
 import type { Task } from '../../system/task.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
+import type { WorkSubject } from './work.ts'
 
 interface HomesDeps {
+  readonly work: WorkSubject
   readonly launcher: LauncherClient
   readonly externalClusters: ExternalClusters
   readonly accounts: UserAccess
@@ -46,12 +49,16 @@ export type HomesSubject = ReturnType<typeof wireHomes>
 export function wireHomes(opened: OpenedNode, deps: HomesDeps) {
   const { audit, clientOf } = deps
   const { fileServers, runner, usesHelpers, tasks } = homeAccess(opened, deps)
+  const { sessionStore: store, sessionCache } = deps.work
+  const { node, log } = opened
+  const sessionBin = new SessionBin({ fileServers, store, sessionCache, node, log })
   return {
     fileServers,
+    sessionBin,
     runner,
     usesHelpers,
     routes(api: Api) {
-      fileRoutes(api, { fileServers, audit, clientOf })
+      fileRoutes(api, { fileServers, sessionBin, audit, clientOf })
       fileVersionRoutes(api, { fileServers, historyMib: opened.live.config.ides.history_mib })
       transferRoutes(api, { fileServers, audit, clientOf })
     },

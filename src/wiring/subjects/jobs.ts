@@ -18,6 +18,7 @@ import { SealedText } from '../../auth/sealed-text.ts'
 import { dataPaths } from '../../config.ts'
 import { PostgresMailStore } from '../../database/stores/deliveries/mail-store.ts'
 import { PostgresJobRetention } from '../../database/stores/jobs/job-retention.ts'
+import { findUnmailedJobs } from '../../database/stores/jobs/unmailed-jobs.ts'
 import { PostgresJobTexts } from '../../database/stores/jobs/job-texts.ts'
 import type { Versions } from '../../ides/environments/versions.ts'
 import type { Ides } from '../../ides/ides.ts'
@@ -111,7 +112,8 @@ function jobServices(opened: OpenedNode, deps: JobsDeps) {
   const outputLimit = () => live.config.jobs.output_limit_mib * MIB
   const commands = () => live.config.jobs.commands
   const texts = new PostgresJobTexts({ database })
-  const resolver = new CommandResolver({ homeOf, versions, ides, commands, texts })
+  const unmailedJobs = (schedule: string) => findUnmailedJobs(database, schedule)
+  const resolver = new CommandResolver({ homeOf, versions, ides, commands, texts, unmailedJobs })
   const outputs = new JobOutputs({
     filesOf,
     lockFile: join(directory, `.${node}.lock`),

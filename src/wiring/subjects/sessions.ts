@@ -24,7 +24,6 @@ import { SessionAgents } from '../../sessions/external/session-agents.ts'
 import { Activity } from '../../sessions/idle/activity.ts'
 import { IdleWatch } from '../../sessions/idle/idle-watch.ts'
 import { reconcilerOf, ReconcileSessions } from '../../sessions/reconcile-sessions.ts'
-import { stateRemover } from '../../sessions/remove-state.ts'
 import { Runtimes } from '../../sessions/runtimes.ts'
 import { SessionJobs } from '../../sessions/session-jobs.ts'
 import { SessionReports } from '../../sessions/session-reports.ts'
@@ -79,11 +78,7 @@ export function wireSessions(opened: OpenedNode, deps: SessionsDeps) {
   const { userLimits, profiles, grants } = deps.limits
   const runs = sessionRuns(opened, deps)
   const { jobs, activity, reports } = runs
-  const removeState = stateRemover({
-    ideOf: (name) => ides.get(name),
-    runAs: deps.homes.runner({ name: 'clean-up' }),
-    log,
-  })
+  const removeState = (session: Session) => deps.homes.sessionBin.put(session)
   const sessions = new Sessions({
     store,
     apps,
@@ -145,6 +140,7 @@ export function wireSessions(opened: OpenedNode, deps: SessionsDeps) {
       sessionRoutes(api, {
         sessions,
         extras,
+        fileServers: deps.homes.fileServers,
         clientOf,
         launcher,
         userLimits,

@@ -2,6 +2,7 @@ import t from 'tap'
 import { withBuiltInDatabase } from '../../fixtures/postgres/built-in-database.ts'
 import { until } from '../../fixtures/until.ts'
 import { SPREAD_SESSIONS, THREE_NODES } from '../cluster-scenes.ts'
+import { clusterNode, nodeSessions } from '../node-scenes.ts'
 import { mockResponses } from '../scenes.ts'
 import { sharedBrowser } from '../shared-browser.ts'
 
@@ -47,6 +48,40 @@ t.test('a cluster in the browser', async (t) => {
     await until(() => focused('Undrain node-1'))
     await page.keyboard.press('Enter')
     await until(() => focused('Drain node-1'))
+    await page.close()
+  })
+
+  await t.test('a drain names jobs, and asks for the time of a date', async (t) => {
+    const page = await context.newPage()
+    await mockResponses(page, { nodes: [clusterNode('node-1', { sessions: 0, jobs: 1 })] })
+    await page.goto(`${address}/cluster`)
+    await page.getByRole('row', { name: 'node-1' }).getByText('and 1 job').waitFor()
+    await page.getByRole('button', { name: 'Drain node-1' }).click()
+    const dialog = page.getByRole('dialog')
+    await dialog.getByText('Its 1 job keeps running.').waitFor()
+    await dialog.getByLabel('Deadline').pressSequentially('01012099')
+    await dialog.getByRole('button', { name: 'Drain' }).click()
+    await dialog.getByText('Enter both the date and the time').waitFor()
+    t.equal(await page.getByRole('button', { name: 'Undrain node-1' }).count(), 0)
+    await page.close()
+  })
+
+  await t.test('a dialog opens with its defaults and without an earlier error', async (t) => {
+    const page = await context.newPage()
+    await mockResponses(page, { nodes: [clusterNode('node-1')], held: nodeSessions() })
+    await page.goto(`${address}/cluster`)
+    await page.getByRole('button', { name: '4 sessions of node-1' }).click()
+    const open = page.getByRole('button', { name: /^Stop / }).first()
+    const dialog = page.getByRole('dialog')
+    await open.click()
+    await dialog.getByRole('checkbox').check()
+    await dialog.getByRole('button', { name: 'Stop session' }).click()
+    await dialog.getByText('could not be stopped').waitFor()
+    await dialog.getByRole('button', { name: 'Cancel' }).click()
+    await dialog.waitFor({ state: 'detached' })
+    await open.click()
+    t.notOk(await dialog.getByRole('checkbox').isChecked())
+    t.equal(await dialog.getByText('could not be stopped').count(), 0)
     await page.close()
   })
 

@@ -9,6 +9,12 @@ export const LAB_DEFECTS: Readonly<Record<keyof typeof LAB_RULES, Defect>> = {
     wrong: '$1(true)',
     finding: /records are missing/,
   },
+  state: {
+    text: 'a stop removes a session that has ended',
+    correct: /(stopSessionRun, async \(\w+\) => \{\s+const (\w+) = await findReached\([^)]*\);)/,
+    wrong: '$1 if ($2.state === "Stopped") await deps.sessions.removeSession($2.user, $2.id);',
+    finding: /gone without a removal/,
+  },
   results: {
     text: 'a secret loses the line break at its end',
     correct: /(toString\("base64"\)\] : \[name\d*, value\d*\.toString\(\))\]/,

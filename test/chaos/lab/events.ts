@@ -47,6 +47,12 @@ export interface LabEvents {
   'job-ended': { readonly program: string; readonly id: string; readonly failure: string | null }
   /** The numbers of each program's records that its user, or the owner of their team, can read. */
   records: { readonly began: number; readonly found: Readonly<Record<string, readonly number[]>> }
+  /** Where a file of a session's saved state is, and whether its user has asked to remove the session. */
+  'saved-state': {
+    readonly session: string
+    readonly isRemoved: boolean
+    readonly where: 'home' | 'bin' | 'nowhere'
+  }
   /** One path for each combination of person, place and permission that an inspection has met. */
   permissions: {
     readonly seen: readonly {

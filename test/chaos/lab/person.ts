@@ -121,6 +121,13 @@ export class Person {
     throw new Error(`${method} ${path}: ${errorOf(answer)}`)
   }
 
+  /** Sends a request that rests on an outdated state, and throws unless Atelier refuses it. */
+  async sendLate(method: string, path: string, body?: object): Promise<void> {
+    const answer = await this.request<{ error?: { code: string } }>(method, path, body)
+    if (answer.status === 409 && answer.body.error?.code === 'STATE_CHANGED') return
+    throw new Error(`the late ${method} ${path} was not refused: ${errorOf(answer)}`)
+  }
+
   /** Runs a line of bash as the person's account, without Atelier. */
   async shell(line: string, input = ''): Promise<string> {
     const as = { uid: this.uid, gid: this.uid, cwd: '/', env: { HOME: this.home } }

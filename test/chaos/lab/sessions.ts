@@ -1,4 +1,5 @@
 import type { SessionJson } from '../../../src/api/sessions/session-json.ts'
+import { isFinal } from '../../../src/sessions/session.ts'
 import { clusterOf, type Turn } from './lab.ts'
 import { newMark } from './marks.ts'
 import { type OpenSession, patiently, type Person } from './person.ts'
@@ -32,8 +33,8 @@ export async function removeSessions(
   await patiently('the sessions are removed', async () => {
     const { items } = await person.insist<{ items: SessionJson[] }>('GET', '/sessions')
     const left = items.filter(({ id }) => isMeant(id))
-    for (const { id } of left.filter(({ state }) => state !== 'Stopping'))
-      await person.request('DELETE', `/sessions/${id}`)
+    for (const { id, state } of left)
+      await person.request('POST', `/sessions/${id}/${isFinal(state) ? 'remove' : 'stop'}`)
     return left.length === 0
   })
 }

@@ -69,7 +69,7 @@ t.test('drains, undrains and removes a node by its name', async (t) => {
   t.match(await runWith(environment, 'node', 'remove', 'a/b'), { stdout: 'a/b  removed\n' })
   const asJson = await runWith(environment, 'node', 'remove', 'a/b', '--json')
   t.strictSame(JSON.parse(asJson.stdout), { name: 'a/b', removed: true })
-  t.strictSame(asked.slice(0, 3), [
+  t.strictSame(asked.filter((request) => !request.startsWith('GET')).slice(0, 3), [
     'POST /api/v1/nodes/node-1/drain',
     'POST /api/v1/nodes/node-1/undrain',
     'DELETE /api/v1/nodes/a%2Fb',

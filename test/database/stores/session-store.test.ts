@@ -322,7 +322,7 @@ t.test('removes only sessions that ended long ago', async (t) => {
   const left = await store.some(Object.keys(days))
   t.same(new Set(left.map(({ id }) => id)), new Set(['just-ended', 'long-idle']))
   const gone = Object.keys(days).filter((id) => !left.some((session) => session.id === id))
-  t.strictSame(cleaned.toSorted(), gone.toSorted(), 'the state of each one is deleted once')
+  t.strictSame(cleaned.toSorted(), gone.toSorted(), 'the state of each one goes to the bin once')
 })
 
 t.test('does not store times of use in the future', async (t) => {

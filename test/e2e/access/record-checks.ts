@@ -29,7 +29,7 @@ export async function checkCommands(
     /Stopped by an administrator/,
   )
   t.equal(await actorOf('job.stopped', job), ':root')
-  t.match(await command(['session', 'stop', ended, '--user', name]), /removed/)
+  t.match(await command(['session', 'remove', ended, '--user', name]), /removed/)
   t.equal(await actorOf('session.removed', ended), ':root')
   const ofRoot = await get<{ items: unknown[] }>(`/audit?user=root&search=${ended}`)
   t.ok(ofRoot.items.length > 0, 'a filter for root finds these entries')

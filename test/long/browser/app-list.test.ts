@@ -152,7 +152,7 @@ t.test('the owner opens an app for colleagues, sees this in the list, and ends i
   }
   const asked: unknown[] = []
   await page.route('**/api/v1/sessions/*/ports', (route) => route.fulfill({ json: list }))
-  await page.route('**/api/v1/sessions/*/ports/8050/sharing', (route) => {
+  await page.route('**/api/v1/sessions/*/ports/8050/sharing*', (route) => {
     const body: unknown = route.request().postDataJSON()
     asked.push(body)
     list.shared = body === null ? [] : [{ port: 8050, ...(body as object) }]

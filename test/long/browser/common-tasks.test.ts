@@ -1,5 +1,5 @@
 // Does the first task of the pages in docs/users. With ATELIER_TEST_SCREENSHOTS, it replaces their pictures.
-import { readFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { openTerminal } from '../../browser/vscode-terminal.ts'
@@ -162,7 +162,14 @@ await t.test(
     await button('Start session').click()
     await page.waitForURL(/\/s\/\w+\/lab/, { waitUntil: 'commit' })
 
-    const { url } = await user.start('jupyterlab', 'Active', { folder: `${study}-gone` })
+    const gone = `${study}-gone`
+    mkdirSync(gone, { mode: 0o755 })
+    const { id, url } = await user.start('jupyterlab', 'Active', { folder: gone })
+    await user.request('POST', `/api/v1/sessions/${id}/stop`, { force: true })
+    await user.untilState(id, 'Stopped')
+    rmSync(gone, { recursive: true })
+    await user.request('POST', `/api/v1/sessions/${id}/restart`)
+    await user.untilState(id, 'Active')
     await page.goto(atelier.address + url)
     await page.locator('.jp-LauncherCard').getByText('Terminal').click()
     await page.locator('.xterm-rows').getByText('study-gone does not exist').waitFor()

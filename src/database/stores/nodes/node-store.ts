@@ -21,6 +21,7 @@ type NodeTableRow = Columns<
 > & {
   readonly deadline: Date | null
   readonly deadline_reason: string | null
+  readonly drain_version: number
   readonly maintained_from: Date | null
   readonly maintained_until: Date | null
   readonly gpus: unknown
@@ -95,6 +96,7 @@ function toNode(row: NodeTableRow): NodeRow {
     protocolLevel: protocolLevelOf(row),
     epoch: row.epoch,
     draining: row.draining,
+    ...(row.drain_version > 0 && { drainVersion: row.drain_version }),
     ...(row.deadline && { deadline: { at: row.deadline, reason: row.deadline_reason } }),
     ...(row.retiring_since && { isRetiring: true }),
     ...(row.retired_at && { retiredAt: row.retired_at }),
@@ -364,16 +366,17 @@ export class PostgresNodeStore extends PostgresStore implements NodeStore {
       retires,
       deadline,
       reason,
+      seenVersion,
     }: DeadlineChange & Record<'draining' | 'retires', boolean>,
   ): Promise<NodeRow | undefined> {
     // A deadline in the past would spare the sessions that have started since.
     return this.#change(
-      `update atelier.nodes set draining = $2,
+      `update atelier.nodes set draining = $2, drain_version = drain_version + 1,
          deadline = case when $3 then deadline when $4::timestamptz is not null then greatest($4, now()) end,
          deadline_reason = case when $5 then deadline_reason else $6 end,
          retiring_since = case when $7 then coalesce(retiring_since, now()) when $2 then retiring_since end,
          retired_at = case when $2 then retired_at end
-       where name = $1 returning ${NODE_COLUMNS}`,
+       where name = $1 and coalesce(drain_version = $8, true) returning ${NODE_COLUMNS}`,
       [
         storableText(name),
         draining,
@@ -382,6 +385,7 @@ export class PostgresNodeStore extends PostgresStore implements NodeStore {
         reason === undefined,
         reason ? storableText(reason) : null,
         retires,
+        seenVersion ?? null,
       ],
     )
   }

@@ -22,13 +22,13 @@ export const UNFINISHED_WORK = `
     coalesce(work.begun_at, work.created_at) as created_at, work.active_at as started_at, usage.cpu_percent,
     usage.memory_bytes::float8,
     case when work.state = 'Active' and (work.active_cause ->> 'since')::timestamptz >= work.last_used_at
-      then work.active_cause end as kept_active
+      then work.active_cause end as kept_active, work.epoch as run
   from atelier.sessions as work left join atelier.usage on usage.kind = 'session' and usage.id = work.id
     and usage.epoch = work.epoch and usage.at > now() - interval '1 minute'
   where work.state not in (${sqlWords(ENDED_SESSION_STATES)})
   union all
   select 'job', work.id, work.user_name, work.name, work.kind, work.state, work.node, work.cluster, work.created_at, work.started_at,
-    usage.cpu_percent, usage.memory_bytes::float8, null
+    usage.cpu_percent, usage.memory_bytes::float8, null, null
   from atelier.jobs as work left join atelier.usage on usage.kind = 'job' and usage.id = work.id
     and usage.epoch = work.epoch and usage.at > now() - interval '1 minute'
   where work.state not in (${sqlWords(ENDED_JOB_STATES)})`

@@ -64,7 +64,7 @@ export class PostgresRunningWorkStore extends PostgresStore implements RunningWo
   }: Parameters<RunningWorkStore['list']>[0]): Promise<readonly RunningWork[]> {
     return this.database.query<RunningWork>(
       `select kind, id, user_name as user, name, what, state, node, created_at as "createdAt", started_at as "startedAt",
-         cpu_percent as "cpuPercent", memory_bytes as "memoryBytes", kept_active as "keptActive"
+         cpu_percent as "cpuPercent", memory_bytes as "memoryBytes", kept_active as "keptActive", run
        from (${UNFINISHED_WORK}) as unfinished
        where ($1::text is null or user_name = $1) and ($3::text[] is null or user_name = any ($3) or id = any ($4))
        order by created_at desc, id limit $2`,

@@ -3,6 +3,7 @@ import type {
   Idempotency,
   NewGrant,
   NewSession,
+  RestoredSession,
   SessionChanges,
   SessionStore,
   TakenShare,
@@ -102,6 +103,21 @@ export class PostgresSessionStore extends PostgresStore implements SessionStore 
       [session.user, once.key].map(storableText),
     )
     return this.#insert(session, most, ONCE, [once.key, once.fingerprint])
+  }
+
+  async insertStopped(session: RestoredSession): Promise<Session> {
+    const { id, user, name, ide, python, r, profile, node, folder, cluster, options } = session
+    const values = [id, user, name, ide, python, r, profile, node, folder, cluster, options]
+    const rows = await this.database.query<SessionRow>(
+      `insert into atelier.sessions
+         (id, user_name, name, ide, python, r, profile, node, folder, cluster, options, desired, state, reason)
+       select $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11::jsonb, 'stopped', 'Stopped', 'Restored from the bin.'
+       where atelier.require_access($12) returning *`,
+      [...values.map((value) => storable(value ?? null)), accessValue(session.origin)],
+    )
+    const [inserted] = this.#hint(rows)
+    if (inserted === undefined) throw new AtelierError('ACCOUNT_REFUSED')
+    return inserted
   }
 
   /** Finds by user and key, within 24 hours. */

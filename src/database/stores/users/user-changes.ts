@@ -1,5 +1,5 @@
 import type { UserChanges } from '../../../auth/users/user-administration.ts'
-import type { User } from '../../../auth/users/user.ts'
+import { requireAccessVersion, type User } from '../../../auth/users/user.ts'
 import { AtelierError } from '../../../errors.ts'
 import type { Database, Transaction } from '../../connect.ts'
 import { storableText } from '../../storable-text.ts'
@@ -34,6 +34,18 @@ const BEGIN_ERASURE = `
   update atelier.users set erasing_until = now() + interval '30 seconds'
   where user_name = $1 and coalesce(erasing_until < now(), true) returning user_name`
 
+const READ_ACCESS = `
+  select revoked_at as "revokedAt", locked_at is not null as "isLocked" from atelier.users where user_name = $1`
+
+type Access = Pick<User, 'revokedAt'> & { readonly isLocked: boolean }
+
+interface EndOfAccess {
+  /** The values of the statement from $2 on. */
+  readonly texts?: readonly (string | null)[]
+  /** Throws to refuse the change. It runs while the user's row is locked. */
+  readonly check?: (access: Access | undefined) => void
+}
+
 /** Changes users with all that belongs to them. Access always changes in one transaction. */
 export class PostgresUserChanges implements UserChanges {
   readonly #database: Pick<Database, 'query' | 'transaction'>
@@ -42,13 +54,18 @@ export class PostgresUserChanges implements UserChanges {
     this.#database = deps.database
   }
 
-  async lock(name: string, by: string, reason: string | null): Promise<User> {
-    return found(await this.#endAccess(LOCK, name, by, reason))
+  async lock(name: string, by: string, reason: string | null, seen?: string): Promise<User> {
+    // A second lock undoes nothing.
+    const check = (access: Access | undefined) => {
+      if (!access?.isLocked) requireAccessVersion(access, seen)
+    }
+    return found(await this.#endAccess(LOCK, name, { texts: [by, reason], check }))
   }
 
   /** Revokes again, because a node that had not heard of the lock may have issued credentials. */
-  async unlock(name: string): Promise<User> {
-    return found(await this.#endAccess(revoking(BY_LOCK, UNLOCKED), name))
+  async unlock(name: string, seen?: string): Promise<User> {
+    const check = (access: Access | undefined) => requireAccessVersion(access, seen)
+    return found(await this.#endAccess(revoking(BY_LOCK, UNLOCKED), name, { check }))
   }
 
   async revoke(name: string): Promise<User> {
@@ -107,10 +124,11 @@ export class PostgresUserChanges implements UserChanges {
   async #endAccess(
     statement: string,
     name: string,
-    ...texts: (string | null)[]
+    { texts = [], check }: EndOfAccess = {},
   ): Promise<User | undefined> {
     const [row] = await this.#database.transaction(async (transaction) => {
       await lockUserRows(transaction, storableText(name))
+      if (check) check((await transaction.query<Access>(READ_ACCESS, [storableText(name)]))[0])
       return transaction.query<HintedUserRow>(
         statement,
         [name, ...texts].map((text) => text && storableText(text)),

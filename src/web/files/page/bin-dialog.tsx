@@ -1,22 +1,26 @@
 import { Button, Group, Modal, Skeleton, Stack, Text } from '@mantine/core'
-import { useMutation, useQueryClient } from '@tanstack/react-query'
-import { useState, type ReactNode } from 'react'
+import { useDebouncedValue } from '@mantine/hooks'
+import { notifications } from '@mantine/notifications'
+import { keepPreviousData, useMutation, useQueryClient } from '@tanstack/react-query'
+import { useRef, useState, type ReactNode } from 'react'
 import type { BinEntry } from '../../../files/protocol.ts'
 import { useServices } from '../../api/services.tsx'
-import { useItems } from '../../api/use-read.ts'
+import { useRead } from '../../api/use-read.ts'
+import { SearchField } from '../../list/search-field.tsx'
 import { useNow } from '../../live/use-now.ts'
 import { Ago } from '../../shell/ago.tsx'
 import { SmallButton } from '../../shell/buttons.tsx'
 import { LoadProblem } from '../../shell/load-problem.tsx'
 import { showProblem } from '../../shell/show-problem.ts'
 import { Hint } from '../../shell/texts.ts'
+import { binPath, type BinResponse, readWholeBin } from './bin-query.ts'
 import { ConfirmDeletion } from './confirm-deletion.tsx'
 import { FOLDERS } from './folder-query.ts'
 import styles from './page.module.css'
 import { moveFiles, report } from './use-file-changes.ts'
 
-/** How many entries are shown. */
-const MAX_ENTRIES = 200
+const PAGE_ENTRIES = 100
+const TYPING_MS = 250
 
 /** The removed files and folders, which can be restored or deleted for good. */
 export function BinDialog({
@@ -45,8 +49,19 @@ function Bin({ near, onChanged }: { near: string | null; onChanged: () => void }
   const now = useNow(60_000)
   /** The entries to delete after the user has confirmed it. */
   const [asked, setAsked] = useState<readonly BinEntry[] | null>(null)
-  const query = near === null ? '' : `?${new URLSearchParams({ near }).toString()}`
-  const bin = useItems<BinEntry>([...FOLDERS, 'bin', near], `/files/bin${query}`)
+  const [typed, setTyped] = useState('')
+  const [filter] = useDebouncedValue(typed.trim(), TYPING_MS)
+  const [offset, setOffset] = useState(0)
+  const search = useRef<HTMLInputElement>(null)
+  const query = { near, filter, offset, limit: PAGE_ENTRIES }
+  const bin = useRead<BinResponse>([...FOLDERS, 'bin', query], binPath(query), {
+    placeholderData: keepPreviousData,
+  })
+  const askForAll = useMutation({
+    mutationFn: () => readWholeBin(api, { near, filter }),
+    onSuccess: (all) => setAsked(all.length > 0 ? all : null),
+    onError: (error) => showProblem('The bin could not be loaded', error),
+  })
   const move = useMutation({
     mutationFn: ({
       operation,
@@ -59,10 +74,13 @@ function Bin({ near, onChanged }: { near: string | null; onChanged: () => void }
         api,
         operation,
         entries.map(({ path }) => path),
+        // The newest entry is first.
+        operation === 'erase' ? { removedUntil: entries[0]?.removedAt } : {},
       ),
     onSuccess: async (items) => {
       onChanged()
       report('Not everything was possible', items)
+      for (const { note } of items) if (note) notifications.show({ message: note })
       await queries.invalidateQueries({ queryKey: FOLDERS })
     },
     onError: (error) => showProblem('The bin could not be changed', error),
@@ -74,8 +92,11 @@ function Bin({ near, onChanged }: { near: string | null; onChanged: () => void }
     )
   }
   if (bin.data === undefined) return <Skeleton height={120} radius="md" aria-hidden />
-  const entries = bin.data
-  if (entries.length === 0) return <Text c="dimmed">The bin is empty.</Text>
+  const { items: entries, total = entries.length } = bin.data
+  if (offset > 0 && offset >= total && !bin.isPlaceholderData)
+    setOffset(Math.max(0, offset - PAGE_ENTRIES))
+  if (total === 0 && typed + filter === '' && !bin.isPlaceholderData)
+    return <Text c="dimmed">The bin is empty.</Text>
   if (asked !== null) {
     return (
       <ConfirmDeletion
@@ -88,8 +109,20 @@ function Bin({ near, onChanged }: { near: string | null; onChanged: () => void }
   }
   return (
     <Stack>
+      <Group>
+        <SearchField
+          label="Search the bin"
+          placeholder="Name or folder"
+          value={typed}
+          onChange={(text) => {
+            setTyped(text)
+            setOffset(0)
+          }}
+          search={search}
+        />
+      </Group>
       <ul className={styles['bin']}>
-        {entries.slice(0, MAX_ENTRIES).map((entry) => (
+        {entries.map((entry) => (
           <li key={entry.path}>
             <span className={styles['binName']}>
               {entry.name}
@@ -119,14 +152,53 @@ function Bin({ near, onChanged }: { near: string | null; onChanged: () => void }
           </li>
         ))}
       </ul>
-      {entries.length > MAX_ENTRIES && (
-        <Text c="dimmed">And {entries.length - MAX_ENTRIES} older ones.</Text>
-      )}
-      <Group justify="flex-end">
-        <Button variant="default" disabled={move.isPending} onClick={() => setAsked(entries)}>
-          Empty bin…
+      <Group justify="space-between">
+        <Pages offset={offset} shown={entries.length} total={total} onOffset={setOffset} />
+        <Button
+          variant="default"
+          disabled={move.isPending || total === 0}
+          loading={askForAll.isPending}
+          onClick={() => askForAll.mutate()}
+        >
+          {filter === '' ? 'Empty bin…' : 'Delete all matches…'}
         </Button>
       </Group>
     </Stack>
+  )
+}
+
+function Pages({
+  offset,
+  shown,
+  total,
+  onOffset,
+}: {
+  offset: number
+  shown: number
+  total: number
+  onOffset: (offset: number) => void
+}): ReactNode {
+  // The buttons stay enabled at both ends, so that they keep the focus.
+  const button = (label: string, next: number) => {
+    const exists = next >= 0 && next < total
+    return (
+      <Button
+        variant="default"
+        aria-disabled={!exists}
+        {...(!exists && { 'data-disabled': true })}
+        onClick={() => exists && onOffset(next)}
+      >
+        {label}
+      </Button>
+    )
+  }
+  return (
+    <Group gap="xs">
+      {shown < total && button('Newer', offset - PAGE_ENTRIES)}
+      {shown < total && button('Older', offset + PAGE_ENTRIES)}
+      <Text c="dimmed" role="status">
+        {total === 0 ? 'Nothing matches.' : `${offset + 1} to ${offset + shown} of ${total}`}
+      </Text>
+    </Group>
   )
 }

@@ -1,6 +1,6 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
-import type { Moved, NamedPath, Relocation } from '../../../files/protocol.ts'
+import type { Erasure, Moved, NamedPath, Relocation } from '../../../files/protocol.ts'
 import { useServices } from '../../api/services.tsx'
 import { showProblem } from '../../shell/show-problem.ts'
 import { summarizeProblems } from './problem-summary.ts'
@@ -109,7 +109,7 @@ export async function moveFiles(
   api: ReturnType<typeof useServices>['api'],
   operation: 'remove' | 'restore' | 'erase' | 'move' | 'copy',
   paths: readonly string[],
-  more: { readonly forGood?: boolean } | Omit<Relocation, 'paths'> = {},
+  more: { readonly forGood?: boolean } | Omit<Erasure, 'paths'> | Omit<Relocation, 'paths'> = {},
 ): Promise<readonly Moved[]> {
   const all: Moved[] = []
   for (let from = 0; from < paths.length; from += MAX_PATHS) {

@@ -3,6 +3,7 @@ import { changeMember } from './change-member.ts'
 import { changeSecret } from './change-secret.ts'
 import { copyFolder } from './copy-folder.ts'
 import { createSchedule } from './create-schedule.ts'
+import { editScheduleLate } from './edit-schedule-late.ts'
 import { editScript } from './edit-script.ts'
 import { erasePerson } from './erase-person.ts'
 import { failJob } from './fail-job.ts'
@@ -15,6 +16,7 @@ import { reload } from './reload.ts'
 import { removeFolder } from './remove-folder.ts'
 import { renamePerson } from './rename-person.ts'
 import { runCell } from './run-cell.ts'
+import { stopAgain } from './stop-again.ts'
 import { stopSession } from './stop-session.ts'
 import { submitJob } from './submit-job.ts'
 import { typeInR } from './type-in-r.ts'
@@ -27,6 +29,7 @@ export const OF_PEOPLE = {
   changeSecret,
   copyFolder,
   createSchedule,
+  editScheduleLate,
   editScript,
   failJob,
   lookAround,
@@ -35,6 +38,7 @@ export const OF_PEOPLE = {
   openBin,
   removeFolder,
   runCell,
+  stopAgain,
   stopSession,
   submitJob,
   typeInR,

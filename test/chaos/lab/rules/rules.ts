@@ -3,11 +3,13 @@ import { checkLeftovers } from './leftovers.ts'
 import { checkResults } from './results.ts'
 import { checkSecrets } from './secrets.ts'
 import { checkService } from './service.ts'
+import { checkState } from './state.ts'
 import { checkWork } from './work.ts'
 
 /** The rules of the lab, each as a pure function of a history. */
 export const LAB_RULES = {
   work: checkWork,
+  state: checkState,
   results: checkResults,
   service: checkService,
   access: checkAccess,
