@@ -65,6 +65,7 @@ CREATE TABLE atelier.nodes (
   images jsonb,
   retiring_since timestamptz,
   retired_at timestamptz,
+  drain_version integer NOT NULL DEFAULT 0,
   PRIMARY KEY (name)
 );
 

@@ -22,7 +22,12 @@ export class SavedSessions {
 
   /** Returns the ids of the sessions that have a saved state. */
   async ids(): Promise<readonly string[]> {
-    return readdir(onDisk(this.#states)).catch(() => [])
+    const ids = await readdir(onDisk(this.#states), 'latin1').catch(() => [])
+    // A restored R creates its old folder again, only for the cache of its profiler.
+    const hasState = await Promise.all(
+      ids.map((id) => exists(posix.join(this.#states, id, 'sessions'))),
+    )
+    return ids.filter((_, index) => hasState[index])
   }
 
   /** Moves the state of a session to the bin, if it has one. */

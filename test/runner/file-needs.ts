@@ -47,6 +47,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/disks/student-fills-disk': ['accounts', 'mounts'],
   'long/disks/quotas': ['nfs', 'quota'],
   'long/failover/patroni': ['patroni', 'accounts'],
+  'long/files/large-bin': ['accounts'],
   'long/gpus/': ['cgroups'],
   'long/grid-engine/': ['gridEngine', 'accounts'],
   'long/grid-engine/same-job': ['r'],

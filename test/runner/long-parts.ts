@@ -245,6 +245,8 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
   ],
   reports: ['src/jobs/scripts/'],
   rstudio: [
+    'src/api/files/session-bin.ts',
+    'src/files/saved-sessions.ts',
     'src/ides/environments/r/',
     'src/ides/environments/repositories.sh',
     'src/ides/rstudio/',

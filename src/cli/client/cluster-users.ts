@@ -23,6 +23,7 @@ const userBody = z.looseObject({
   lastActiveAt: z.string().nullish(),
   alias: z.string().nullish(),
   warning: z.string().nullish(),
+  accessVersion: z.string().optional(),
   lock: z.looseObject({ at: z.string(), by: z.string(), reason: z.string().nullable() }).nullable(),
   counts: z.looseObject({
     sessions: z.number(),
@@ -86,29 +87,22 @@ export class ClusterUsers extends ApiCalls {
     return logBody.parse(await this.client.request('GET', path))
   }
 
+  /** Locks a user. Like an unlock, it names the user's state, so that a node that hangs cannot apply it after a later change. */
   async lock(
     name: string,
     request: { readonly reason: string | null; readonly stopWork: boolean },
+    seen?: string,
   ): Promise<UserDetails> {
-    return detailsBody.parse(await this.client.request('PUT', await this.#lockPath(name), request))
+    // A lock may be urgent, and an account can be locked before its first sign-in.
+    const accessVersion = seen ?? (await this.get(name).catch(() => undefined))?.accessVersion
+    const path = withSeen(`${pathOf(name)}/lock`, { accessVersion })
+    return detailsBody.parse(await this.client.request('PUT', path, request))
   }
 
-  async unlock(name: string): Promise<UserDetails> {
-    return detailsBody.parse(await this.client.request('DELETE', await this.#lockPath(name)))
-  }
-
-  /** Names the user's state, so that a node that hangs cannot apply the request after a later one. */
-  async #lockPath(name: string): Promise<string> {
-    // A role may lack the right to view, and an account can be locked before its first sign-in.
-    const user = await this.client.request('GET', pathOf(name)).catch((error: unknown) => {
-      const isHidden =
-        error instanceof CommandFailure &&
-        ['ADMINISTRATORS_ONLY', 'USER_NOT_FOUND'].includes(error.code)
-      if (isHidden) return {}
-      throw error
-    })
-    const { accessVersion } = z.object({ accessVersion: z.string().optional() }).parse(user)
-    return withSeen(`${pathOf(name)}/lock`, { accessVersion })
+  async unlock(name: string, seen?: string): Promise<UserDetails> {
+    const accessVersion = seen ?? (await this.get(name).catch(ignoreMissingRight))?.accessVersion
+    const path = withSeen(`${pathOf(name)}/lock`, { accessVersion })
+    return detailsBody.parse(await this.client.request('DELETE', path))
   }
 
   async rebind(name: string): Promise<UserDetails> {
@@ -150,4 +144,10 @@ export class ClusterUsers extends ApiCalls {
 
 function pathOf(name: string): string {
   return `/api/v1/users/${encodeURIComponent(name)}`
+}
+
+/** A role may have the right to lock without the right to view. */
+function ignoreMissingRight(error: unknown): undefined {
+  if (error instanceof CommandFailure && error.code === 'ADMINISTRATORS_ONLY') return undefined
+  throw error
 }

@@ -130,7 +130,7 @@ function locking(context: CliContext): readonly Command[] {
           return changeUsers(context, options, await selectUsers(context, users, options), {
             done: 'locked',
             skips: (each) => skipReason('lock', each),
-            apply: (each) => users.lock(each, request).then(() => []),
+            apply: (each, seen) => users.lock(each, request, seen).then(() => []),
           })
         }
         const user = await users.lock(name, request)
@@ -152,7 +152,7 @@ function locking(context: CliContext): readonly Command[] {
       return changeUsers(context, options, await selectUsers(context, users, options), {
         done: 'unlocked',
         skips: (each) => skipReason('unlock', each),
-        apply: (each) => users.unlock(each).then(() => []),
+        apply: (each, seen) => users.unlock(each, seen).then(() => []),
       })
     }
     const user = await users.unlock(name)

@@ -131,7 +131,7 @@ interface Change {
   /** Returns why the change would fail, for the preview. */
   readonly refusal?: (user: ClusterUser) => string | undefined
   /** Makes the change, and returns warnings. */
-  readonly apply: (name: string) => Promise<readonly string[]>
+  readonly apply: (name: string, accessVersion?: string) => Promise<readonly string[]>
 }
 
 /** Shows the users, and changes them only with `--yes`. One failure does not stop the others, but causes exit code 1. */
@@ -150,7 +150,8 @@ export async function changeUsers(
     let result = reason ? `skipped: ${reason}` : preview
     if (options.yes && !reason) {
       try {
-        for (const each of await apply(name)) context.stderr.write(`Warning: ${each}\n`)
+        for (const each of await apply(name, user.accessVersion))
+          context.stderr.write(`Warning: ${each}\n`)
         result = done
       } catch (error) {
         if (!(error instanceof CommandFailure) || error.code === 'NOT_RUNNING') throw error

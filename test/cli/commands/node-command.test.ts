@@ -55,9 +55,12 @@ t.test('node list prints a table, or the API response with --json', async (t) =>
 })
 
 t.test('drains, undrains and removes a node by its name', async (t) => {
-  const { environment, asked } = await fakeApi(t, (line) =>
-    line.startsWith('DELETE') ? [204, null] : [200, { ...node, draining: line.endsWith('/drain') }],
-  )
+  const { environment, asked } = await fakeApi(t, (line) => {
+    if (line === 'GET /api/v1/nodes') return [200, { items: [{ ...node, drainVersion: 3 }] }]
+    return line.startsWith('DELETE')
+      ? [204, null]
+      : [200, { ...node, draining: line.includes('/drain') }]
+  })
   t.match(await runWith(environment, 'node', 'drain', 'node-1'), {
     code: 0,
     stdout: /^node-1 {2}draining {2}2 sessions\nnode-1 is draining\. It gets no new work/,
@@ -70,8 +73,8 @@ t.test('drains, undrains and removes a node by its name', async (t) => {
   const asJson = await runWith(environment, 'node', 'remove', 'a/b', '--json')
   t.strictSame(JSON.parse(asJson.stdout), { name: 'a/b', removed: true })
   t.strictSame(asked.filter((request) => !request.startsWith('GET')).slice(0, 3), [
-    'POST /api/v1/nodes/node-1/drain',
-    'POST /api/v1/nodes/node-1/undrain',
+    'POST /api/v1/nodes/node-1/drain?drainVersion=3',
+    'POST /api/v1/nodes/node-1/undrain?drainVersion=3',
     'DELETE /api/v1/nodes/a%2Fb',
   ])
 })

@@ -284,6 +284,8 @@ const REQUESTS: Readonly<Record<string, (database: Transaction) => Promise<unkno
   'a job': submit,
   'a session': (database) =>
     new PostgresSessionStore({ database }).insert({ ...SESSION, origin }, 5),
+  'a restored session': (database) =>
+    new PostgresSessionStore({ database }).insertStopped({ ...SESSION, origin }),
   'a restart': (database) =>
     new PostgresSessionStore({ database }).restart('ended', 1, 'n1', undefined, origin),
   'a schedule': (database) =>

@@ -13,7 +13,7 @@ import { makeAccount } from '../../fixtures/identity/accounts.ts'
 import { needs } from '../../fixtures/needs.ts'
 import { withBuiltInDatabase } from '../../fixtures/postgres/built-in-database.ts'
 
-t.test('requests that rest on an outdated state', needs('root'), async (t) => {
+t.test('requests that rest on an outdated state', needs('accounts'), async (t) => {
   const { name, home, uid } = await makeAccount(t)
   const atelier = await startTestAtelier(t, [`launcher.user="${name}"`])
   const user = await signIn(atelier.signInLink)
@@ -60,7 +60,7 @@ t.test('requests that rest on an outdated state', needs('root'), async (t) => {
     'a state that a removal has left behind reaches the bin, and returns as a session',
     async (t) => {
       const [removed, unknown] = ['removed00001', 'unknown00001']
-      const script = `for id in ${removed} ${unknown}; do mkdir -p ${STATES}/$id; echo $id >${STATES}/$id/draft; done`
+      const script = `for id in ${removed} ${unknown}; do mkdir -p ${STATES}/$id/sessions; echo $id >${STATES}/$id/draft; done`
       await execa('sh', ['-ec', script], { cwd: home, uid })
       await withBuiltInDatabase(atelier.directory, (client) =>
         client.query('insert into atelier.removed_sessions (id, epoch) values ($1, 1)', [removed]),

@@ -48,5 +48,5 @@ t.test('variables and unsaved text outlast a second stop, and return from the bi
   const restored = await RStudioPage.open(home, user, await startAgain({ id: items[0]?.id ?? '' }))
   t.equal(await restored.value('model'), '42')
   await restored.editor.getByText('a day of typing').waitFor()
-  t.notOk(existsSync(state), 'R does not write to the old folder')
+  t.match((await user.request('GET', '/api/v1/files/bin')).body, { total: 0 })
 })
