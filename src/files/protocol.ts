@@ -107,6 +107,8 @@ export interface SessionRemoval {
   readonly name?: string | null
   /** What a restore needs to create the session again. */
   readonly settings?: object
+  /** Whether to delete the state without the bin. */
+  readonly forGood?: boolean
 }
 
 /** Several files or folders. */

@@ -3,7 +3,7 @@ import { posix } from 'node:path'
 import { STATES } from '../ides/rstudio/front/protocol.ts'
 import { tryJson } from '../system/fallbacks.ts'
 import type { FileBin } from './bin.ts'
-import { exists } from './changes.ts'
+import { exists, removeTree } from './changes.ts'
 import { type Bytes, onDisk, readName, readPath, writePath } from './path-text.ts'
 import type { SessionRemoval } from './protocol.ts'
 
@@ -31,9 +31,10 @@ export class SavedSessions {
   }
 
   /** Moves the state of a session to the bin, if it has one. */
-  async remove({ id, name, settings }: SessionRemoval): Promise<void> {
+  async remove({ id, name, settings, forGood }: SessionRemoval): Promise<void> {
     const folder = posix.join(this.#states, readName(id))
     if (!(await exists(folder))) return
+    if (forGood) return removeTree(folder)
     const file = onDisk(posix.join(folder, SETTINGS))
     // Without the file, the session returns with default settings.
     if (settings) await writeFile(file, JSON.stringify(settings)).catch(() => undefined)

@@ -6,7 +6,7 @@ import type { Log } from '../../log.ts'
 import type { SessionCache } from '../../sessions/session-cache.ts'
 import { newSessionId, SESSION_ID } from '../../sessions/session-id.ts'
 import type { SessionStore } from '../../sessions/session-store.ts'
-import { savesWorkspace, type Session } from '../../sessions/session.ts'
+import { DOCTOR_SESSION, savesWorkspace, type Session } from '../../sessions/session.ts'
 import { startBody } from '../sessions/session-json.ts'
 import type { FileServers } from './file-servers.ts'
 
@@ -49,7 +49,7 @@ export class SessionBin {
     if (!savesWorkspace(session)) return
     const { id, user, name, python, r, profile, folder, cluster, options } = session
     const settings = { name, python, r, profile, folder, cluster, options }
-    await this.#move(user, { id, name, settings })
+    await this.#move(user, { id, name, settings, forGood: name === DOCTOR_SESSION })
   }
 
   /** Moves the states to the bin that earlier removals have left behind. A missing row alone proves no removal. */

@@ -2,9 +2,10 @@ import type { IncomingMessage } from 'node:http'
 import { z } from 'zod'
 import { pageResponse } from '../response-fields.ts'
 import { SESSION_SORTS, sessionPage } from './session-page.ts'
-import { isFinal, type Session, SESSION_STATES } from '../../sessions/session.ts'
+import { isFinal, savesWorkspace, type Session, SESSION_STATES } from '../../sessions/session.ts'
 import { ideName } from './ide-name.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
+import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
 import {
   fingerprintOf,
@@ -25,7 +26,7 @@ import {
   requireAdministrator,
 } from '../others.ts'
 import { removeSessionFor, stopSessionFor } from '../stops.ts'
-import type { SignedIn } from '../sign-in/signed-in.ts'
+import { PERSON_HEADER, type SignedIn } from '../sign-in/signed-in.ts'
 import { requireRun, seenRunQuery } from './seen-run.ts'
 import { checkFolder, type FolderCheckDeps } from './check-folder.ts'
 import {
@@ -301,6 +302,10 @@ export function sessionRoutes(api: Api, deps: SessionDeps): void {
     const known = await findReached(request, params.id)
     const session = isFinal(known.state) ? await sessions.readSession(known.user, known.id) : known
     if (isFinal(session.state)) {
+      // An open page of release 0.5.0 also sends this request for "Stop".
+      if (request.ctx.get(PERSON_HEADER) !== '' && savesWorkspace(session)) {
+        throw new AtelierError('STATE_CHANGED', 'This session has ended. Reload the page.')
+      }
       await removeSessionFor(request, sessions, session, only)
       return { status: 204 }
     }

@@ -231,7 +231,7 @@ async function whileValid(
  * Header that our pages send if the user was active recently; pages also send many requests on
  * their own.
  */
-const PERSON_HEADER = 'x-atelier-person'
+export const PERSON_HEADER = 'x-atelier-person'
 
 /**
  * True if the request shows user activity, which extends the sign-in: it changes something, opens a

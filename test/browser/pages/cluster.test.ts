@@ -68,7 +68,7 @@ t.test('a cluster in the browser', async (t) => {
 
   await t.test('a dialog opens with its defaults and without an earlier error', async (t) => {
     const page = await context.newPage()
-    await mockResponses(page, { nodes: [clusterNode('node-1')], held: nodeSessions() })
+    await mockResponses(page, { nodes: [clusterNode('node-1')], nodeSessions: nodeSessions() })
     await page.goto(`${address}/cluster`)
     await page.getByRole('button', { name: '4 sessions of node-1' }).click()
     const open = page.getByRole('button', { name: /^Stop / }).first()

@@ -166,8 +166,13 @@ t.test('node retire waits until the cluster has found the node empty', async (t)
   t.match(await retire({ ...retiring, retiring: undefined }), { code: 1, stderr: /undrained/ })
 })
 
+/** Answers a list and each change with this node. */
+function always(only: object): (line: string) => HttpResponse {
+  return (line) => [200, line.startsWith('GET') ? { items: [only] } : only]
+}
+
 t.test('node drain fails if the node that answers ignores the deadline', async (t) => {
-  const { environment } = await fakeApi(t, () => [200, { ...node, draining: true }])
+  const { environment } = await fakeApi(t, always({ ...node, draining: true }))
   t.match(await runWith(environment, 'node', 'drain', 'node-1', '--deadline', '1h'), {
     code: 1,
     stderr: /without a deadline/,
@@ -243,7 +248,7 @@ t.test('node list says why a node is unhealthy', async (t) => {
 
 t.test('node drain --wait does not wait for a lost server', async (t) => {
   const lost = { ...node, state: 'lost', draining: true, lostAt: node.seenAt }
-  const { environment } = await fakeApi(t, () => [200, lost])
+  const { environment } = await fakeApi(t, always(lost))
   t.match(await runWith(environment, 'node', 'drain', 'node-1', '--wait'), {
     code: 1,
     stderr: /node declare-dead node-1/,

@@ -79,6 +79,12 @@ t.test('requests that rest on an outdated state', needs('accounts'), async (t) =
         sessions.map(({ state }) => state),
         ['Stopped'],
       )
+      const ofOldPage = {
+        method: 'DELETE',
+        headers: { 'x-atelier-person': 'true', origin: atelier.address },
+      }
+      const stop = await user.fetch(`/api/v1/sessions/${sessions[0]?.id}`, ofOldPage)
+      t.match(await stop.json(), changed, '"Stop" on a page of release 0.5.0 removes nothing')
       t.equal(
         readFileSync(join(home, STATES, sessions[0]?.id ?? '', 'draft'), 'utf8'),
         `${removed}\n`,

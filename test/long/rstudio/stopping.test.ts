@@ -132,13 +132,13 @@ t.test('sessions of RStudio stop and start again', async (t) => {
     },
   )
 
-  await t.test('removing a session asks first, and deletes its state', async (t) => {
+  await t.test('removing a session asks first, and moves its state away', async (t) => {
     await stop(session)
     await page.goto(user.address)
     await page.getByRole('button', { name: 'More actions for first' }).click()
     await page.getByRole('menuitem', { name: 'Remove…' }).click()
     const question = page.getByRole('dialog', { name: 'Remove first?' })
-    await question.getByText('This deletes the variables that R has saved').waitFor()
+    await question.getByText('The session goes to the bin').waitFor()
     await screenshot(page, 'rstudio-remove')
     t.ok(existsSync(state))
     await question.getByRole('button', { name: 'Remove' }).click()
