@@ -1,4 +1,5 @@
 import { PassThrough, type Readable } from 'node:stream'
+import { setImmediate } from 'node:timers/promises'
 import { Agent, type Dispatcher } from 'undici'
 import { z } from 'zod'
 import { AtelierError, systemCode } from '../../errors.ts'
@@ -56,6 +57,8 @@ export interface FileServerLocator {
 
 interface FileServersDeps {
   readonly locator: FileServerLocator
+  /** True if a file server starts so quickly that it need not wait for further requests. */
+  readonly startsQuickly?: boolean
   /** Throws if the name has passed to another account. A running server has the earlier uid, which may be another person's. */
   readonly requireSameAccount: (user: string) => Promise<void>
 }
@@ -82,6 +85,22 @@ export class FileServers {
     const read = schema.safeParse(tryJson(await textOf(body)))
     if (read.success) return read.data
     throw filesUnavailable(read.error)
+  }
+
+  /** Like `request`, for a single request while the user may not be looking at files. It leaves no idle process behind. */
+  async requestOnce<S extends z.ZodType>(
+    user: string,
+    schema: S,
+    request: FileRequest,
+  ): Promise<z.output<S>> {
+    const isOwn = this.#deps.startsQuickly === true && !this.isInUse(user)
+    try {
+      return await this.request(user, schema, request)
+    } finally {
+      // The request counts as open until its body has closed.
+      await setImmediate()
+      if (isOwn) await this.leaveIfUnused(user, 0).catch(() => undefined)
+    }
   }
 
   /** Sends a request to a user's file server, and returns the response when it begins. Throws like `request`. */

@@ -26,7 +26,7 @@ const storedSettings = z.object({
 })
 
 interface SessionBinDeps {
-  readonly fileServers: Pick<FileServers, 'request'>
+  readonly fileServers: Pick<FileServers, 'request' | 'requestOnce'>
   readonly store: Pick<SessionStore, 'insertStopped' | 'removals' | 'some'>
   readonly sessionCache: Pick<SessionCache, 'apply' | 'get'>
   readonly node: string
@@ -97,7 +97,7 @@ export class SessionBin {
   async #move(user: string, ask: SessionRemoval): Promise<void> {
     const { fileServers, log } = this.#deps
     await fileServers
-      .request(user, z.null(), { operation: 'remove-session', ask })
+      .requestOnce(user, z.null(), { operation: 'remove-session', ask })
       .catch((error: unknown) => {
         log.warn(
           { err: error, session: ask.id, user },

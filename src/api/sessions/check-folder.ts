@@ -18,7 +18,7 @@ const ONE_ENTRY = {
 }
 
 export interface FolderCheckDeps {
-  readonly fileServers: Pick<FileServers, 'request' | 'leaveIfUnused'>
+  readonly fileServers: Pick<FileServers, 'requestOnce' | 'leaveIfUnused'>
   readonly profiles: Pick<Profiles, 'list'>
   readonly externalClusters: Pick<ExternalClusters, 'standard' | 'has'>
 }
@@ -38,7 +38,7 @@ export async function checkFolder(
 ): Promise<void> {
   if (choice.folder === null || (await hasOtherFiles(user, choice, deps))) return
   const request = { operation: 'list', ask: { ...ONE_ENTRY, path: choice.folder } }
-  const list = () => deps.fileServers.request(user, folderResponse, request)
+  const list = () => deps.fileServers.requestOnce(user, folderResponse, request)
   const listing = list().catch(async (error: unknown) => {
     if (asAtelierError(error).code !== 'FOLDER_CLOSED') throw error
     // A running file server lacks the groups that its user has joined since its start.

@@ -79,7 +79,7 @@ function homeAccess(
   if (!usesHelpers) {
     const places = new LocalFileServers({ launcher, program, cluster })
     return {
-      fileServers: new FileServers({ locator: places, requireSameAccount }),
+      fileServers: new FileServers({ locator: places, startsQuickly: true, requireSameAccount }),
       runner: (kind) => runAsBy({ launcher, homeOf, cluster }, kind),
       usesHelpers,
       tasks: [],

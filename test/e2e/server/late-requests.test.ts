@@ -8,10 +8,11 @@ import type { SessionJson } from '../../../src/api/sessions/session-json.ts'
 import type { BinPage } from '../../../src/files/protocol.ts'
 import { STATES } from '../../../src/ides/rstudio/front/protocol.ts'
 import { signIn } from '../../fixtures/api.ts'
-import { startTestAtelier } from '../../fixtures/atelier.ts'
+import { jobProcesses, startTestAtelier } from '../../fixtures/atelier.ts'
 import { makeAccount } from '../../fixtures/identity/accounts.ts'
 import { needs } from '../../fixtures/needs.ts'
 import { withBuiltInDatabase } from '../../fixtures/postgres/built-in-database.ts'
+import { until } from '../../fixtures/until.ts'
 
 t.test('requests that rest on an outdated state', needs('accounts'), async (t) => {
   const { name, home, uid } = await makeAccount(t)
@@ -54,6 +55,7 @@ t.test('requests that rest on an outdated state', needs('accounts'), async (t) =
     mkdirSync(join(home, 'closed'), { mode: 0o700 })
     t.match(await start('thesys'), { error: { code: 'FOLDER_NOT_FOUND', message: /thesys/ } })
     t.match(await start('closed'), { error: { code: 'FOLDER_CLOSED' } })
+    await until(async () => (await jobProcesses(atelier.directory)).length === 0)
   })
 
   await t.test(
