@@ -303,6 +303,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await until(async () => (await call('getSession', { id: failed.id })).text.includes('"Failed"'))
     const { user: name } = JSON.parse((await call('getMe')).text) as { user: string }
     await call('getSessionLog', { id: failed.id, name })
+    t.equal((await call('removeSession', { id: failed.id })).status, 204)
     await documented.changeIde('echo it runs; exec sleep 1000')
     // Signs out a separate sign-in, because the first one is still needed.
     const { stdout } = await new TestCli({ directory: atelier.directory }).run('sign-in')

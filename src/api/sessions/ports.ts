@@ -104,7 +104,13 @@ const sharePort = {
       error: 'name at least one user, or set everyone to true',
     })
     .meta({ id: 'PortSharing' }),
-  errors: ['SESSION_NOT_FOUND', 'SESSION_ENDED', 'SHARING_NOT_ALLOWED', 'APP_ADDRESS_MISSING'],
+  errors: [
+    'SESSION_NOT_FOUND',
+    'SESSION_ENDED',
+    'SHARING_NOT_ALLOWED',
+    'APP_ADDRESS_MISSING',
+    'STATE_CHANGED',
+  ],
   responses: { 200: { description: 'The app is open for them.', body: sharedResponse } },
 } as const
 
@@ -160,8 +166,6 @@ export function portRoutes(api: Api, deps: PortDeps): void {
 
   api.add('sessions', sharePort, async ({ user, origin, params, query, body, ctx }) => {
     const { id, port } = params
-    // Another program may have the port in a later run.
-    requireRun(query.run)(await sessions.findSession(user, id))
     const users = body.everyone ? null : body.users
     sharing.requireAllowed(users)
     for (const name of body.users) {
@@ -169,6 +173,8 @@ export function portRoutes(api: Api, deps: PortDeps): void {
       if (!standing.admitted)
         throw new AtelierError('BAD_REQUEST', `users: ${name}: ${standing.why}`)
     }
+    // Another program may have the port in a later run.
+    requireRun(query.run)(await sessions.findSession(user, id))
     // Below Atelier's own address, the app could act as the users who open it.
     if (appAddress({ id, port }, browserOf(ctx.req), appDomain()) === undefined) {
       throw new AtelierError('APP_ADDRESS_MISSING')

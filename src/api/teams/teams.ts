@@ -62,6 +62,7 @@ const removeMember = {
   method: 'delete',
   path: '/teams/{team}/members/{member}',
   summary: 'Remove a member, or leave the team',
+  errors: [...change.errors, 'STATE_CHANGED'],
   params: { team: teamName, member: z.string().regex(LIMITS_NAME) },
   query: {
     was: role

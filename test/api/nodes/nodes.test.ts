@@ -96,6 +96,7 @@ t.test('lists nodes with their times, state, sessions and jobs', async (t) => {
         lastUsedAt: at(7).toISOString(),
         cpuPercent: null,
         version: 1,
+        run: 1,
       },
     ],
   )

@@ -22,6 +22,15 @@ t.test('requests that rest on an outdated state', needs('accounts'), async (t) =
     (await user.request<T>(method, `/api/v1${path}`, body)).body
   const changed = { error: { code: 'STATE_CHANGED' } }
 
+  await t.test('a start in a folder that is missing or closed is refused', async (t) => {
+    const start = (folder: string) =>
+      api('POST', '/sessions', { ide: 'jupyterlab', folder: join(home, folder) })
+    mkdirSync(join(home, 'closed'), { mode: 0o700 })
+    t.match(await start('thesys'), { error: { code: 'FOLDER_NOT_FOUND', message: /thesys/ } })
+    t.match(await start('closed'), { error: { code: 'FOLDER_CLOSED' } })
+    await until(async () => (await jobProcesses(atelier.directory)).length === 0)
+  })
+
   await t.test('an edit of a schedule does not undo another one', async (t) => {
     writeFileSync(join(home, 'a.sh'), 'true', { mode: 0o644 })
     const request = { script: join(home, 'a.sh'), args: ['first'] }
@@ -47,15 +56,6 @@ t.test('requests that rest on an outdated state', needs('accounts'), async (t) =
     t.match(await undrain(), changed)
     t.match(await api('DELETE', `${path}?startedAt=2020-01-01T00:00:00Z`), changed)
     await api('POST', `${path}/undrain`)
-  })
-
-  await t.test('a start in a folder that is missing or closed is refused', async (t) => {
-    const start = (folder: string) =>
-      api('POST', '/sessions', { ide: 'jupyterlab', folder: join(home, folder) })
-    mkdirSync(join(home, 'closed'), { mode: 0o700 })
-    t.match(await start('thesys'), { error: { code: 'FOLDER_NOT_FOUND', message: /thesys/ } })
-    t.match(await start('closed'), { error: { code: 'FOLDER_CLOSED' } })
-    await until(async () => (await jobProcesses(atelier.directory)).length === 0)
   })
 
   await t.test(
