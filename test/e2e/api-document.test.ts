@@ -288,10 +288,13 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await jobOperations(t)
     await fileOperations(t)
     t.equal((await call('restartSession', { id })).status, 409)
+    t.equal((await call('removeSession', { id })).status, 409)
     await until(async () => {
       await lose(atelier.directory, id)
       return (await call('restartSession', { id })).status === 202
     })
+    t.equal((await call('stopSessionRun', { id, query: '?run=1', body: {} })).status, 409)
+    t.equal((await call('stopSessionRun', { id, body: { force: true } })).status, 202)
     await until(
       async () => (await call('stopSession', { id, query: '?force=true' })).status === 204,
     )
@@ -301,6 +304,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await until(async () => (await call('getSession', { id: failed.id })).text.includes('"Failed"'))
     const { user: name } = JSON.parse((await call('getMe')).text) as { user: string }
     await call('getSessionLog', { id: failed.id, name })
+    t.equal((await call('removeSession', { id: failed.id })).status, 204)
     await documented.changeIde('echo it runs; exec sleep 1000')
     // Signs out a separate sign-in, because the first one is still needed.
     const { stdout } = await new TestCli({ directory: atelier.directory }).run('sign-in')

@@ -17,8 +17,13 @@ const AFTER_RESULTS = programText(
 function scheduleIn(t: Test, files: Files) {
   const project = twinProject(t, files)
   let runs = 0
-  const after = (outcome: string, name: string) => {
-    const values = { GIVEN_SCHEDULE: 's', GIVEN_KEEP: '2', GIVEN_RUN: String(++runs) }
+  const after = (outcome: string, name: string, unmailed = '') => {
+    const values = {
+      GIVEN_SCHEDULE: 's',
+      GIVEN_KEEP: '2',
+      GIVEN_RUN: `${String(++runs).padStart(2, '0')}-job${runs}`,
+      GIVEN_UNMAILED: unmailed,
+    }
     return project.byHand([
       'sh',
       '-c',
@@ -140,4 +145,12 @@ t.test("results outside the notebook's folder are private", async (t) => {
   await Promise.all([storeIn('../lab/new'), storeIn('out')])
   await project.byHand(['touch', 'usual'])
   t.strictSame(modes('../lab/new/a.job1.html', 'out/a.job1.html'), modes('usual', 'usual'))
+})
+
+t.test('a result stays until its mail is sent', async (t) => {
+  const { project, after } = scheduleIn(t, { a: 'x', b: 'x', c: 'x', d: 'x', e: 'x' })
+  for (const name of 'abcd') await after('complete', name, 'job1 job22')
+  t.strictSame(project.list(), ['a', 'c', 'd', 'e'])
+  await after('complete', 'e')
+  t.strictSame(project.list(), ['d', 'e'])
 })

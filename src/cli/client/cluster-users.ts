@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { withSeen } from '../../system/seen-query.ts'
 import { CommandFailure } from '../failure.ts'
 import { ApiCalls } from './api-calls.ts'
 import { tokenBody } from './own-tokens.ts'
@@ -21,6 +22,7 @@ const userBody = z.looseObject({
   lastActiveAt: z.string().nullish(),
   alias: z.string().nullish(),
   warning: z.string().nullish(),
+  accessVersion: z.string().optional(),
   lock: z.looseObject({ at: z.string(), by: z.string(), reason: z.string().nullable() }).nullable(),
   counts: z.looseObject({
     sessions: z.number(),
@@ -83,15 +85,22 @@ export class ClusterUsers extends ApiCalls {
     return logBody.parse(await this.client.request('GET', path))
   }
 
+  /** Locks a user. Like an unlock, it names the user's state, so that a node that hangs cannot apply it after a later change. */
   async lock(
     name: string,
     request: { readonly reason: string | null; readonly stopWork: boolean },
+    seen?: string,
   ): Promise<UserDetails> {
-    return detailsBody.parse(await this.client.request('PUT', `${pathOf(name)}/lock`, request))
+    // A lock may be urgent, and an account can be locked before its first sign-in.
+    const accessVersion = seen ?? (await this.get(name).catch(() => undefined))?.accessVersion
+    const path = withSeen(`${pathOf(name)}/lock`, { accessVersion })
+    return detailsBody.parse(await this.client.request('PUT', path, request))
   }
 
-  async unlock(name: string): Promise<UserDetails> {
-    return detailsBody.parse(await this.client.request('DELETE', `${pathOf(name)}/lock`))
+  async unlock(name: string, seen?: string): Promise<UserDetails> {
+    const accessVersion = seen ?? (await this.get(name).catch(ignoreMissingRight))?.accessVersion
+    const path = withSeen(`${pathOf(name)}/lock`, { accessVersion })
+    return detailsBody.parse(await this.client.request('DELETE', path))
   }
 
   async rebind(name: string): Promise<UserDetails> {
@@ -132,4 +141,10 @@ export class ClusterUsers extends ApiCalls {
 
 function pathOf(name: string): string {
   return `/api/v1/users/${encodeURIComponent(name)}`
+}
+
+/** A role may have the right to lock without the right to view. */
+function ignoreMissingRight(error: unknown): undefined {
+  if (error instanceof CommandFailure && error.code === 'ADMINISTRATORS_ONLY') return undefined
+  throw error
 }

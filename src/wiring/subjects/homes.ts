@@ -4,6 +4,7 @@ import { fileVersionRoutes } from '../../api/files/file-versions.ts'
 import { fileRoutes } from '../../api/files/files.ts'
 import { LocalFileServers } from '../../api/files/local-file-servers.ts'
 import { runInHelper } from '../../api/files/run-in-helper.ts'
+import { SessionBin } from '../../api/files/session-bin.ts'
 import { transferRoutes } from '../../api/files/transfers.ts'
 import type { Audit } from '../../audit/audit-event.ts'
 import type { Clients } from '../../auth/clients.ts'
@@ -23,8 +24,10 @@ import { runAsBy, type ScriptKind } from '../../sessions/run-as.ts'
 import { type Account, findAccount } from '../../system/accounts/accounts.ts'
 import type { Task } from '../../system/task.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
+import type { WorkSubject } from './work.ts'
 
 interface HomesDeps {
+  readonly work: WorkSubject
   readonly launcher: LauncherClient
   readonly externalClusters: ExternalClusters
   readonly accounts: UserAccess
@@ -51,12 +54,16 @@ export function wireHomes(opened: OpenedNode, deps: HomesDeps) {
   const { config } = opened.live
   const isInPods = clustersOfType(config, 'kubernetes').includes(defaultCluster(config))
   const sharesHomes = isMultiUser(config) && !(usesHelpers && isInPods)
+  const { sessionStore: store, sessionCache } = deps.work
+  const { node, log } = opened
+  const sessionBin = new SessionBin({ fileServers, store, sessionCache, node, log })
   return {
     fileServers,
+    sessionBin,
     runner,
     usesHelpers,
     routes(api: Api) {
-      fileRoutes(api, { fileServers, audit, clientOf, sharesHomes })
+      fileRoutes(api, { fileServers, sessionBin, audit, clientOf, sharesHomes })
       fileVersionRoutes(api, { fileServers, historyMib: opened.live.config.ides.history_mib })
       transferRoutes(api, { fileServers, audit, clientOf })
     },
@@ -77,7 +84,7 @@ function homeAccess(
   if (!usesHelpers) {
     const places = new LocalFileServers({ launcher, program, cluster })
     return {
-      fileServers: new FileServers({ locator: places, requireSameAccount }),
+      fileServers: new FileServers({ locator: places, startsQuickly: true, requireSameAccount }),
       runner: (kind) => runAsBy({ launcher, homeOf, cluster }, kind),
       usesHelpers,
       tasks: [],

@@ -55,9 +55,12 @@ t.test('node list prints a table, or the API response with --json', async (t) =>
 })
 
 t.test('drains, undrains and removes a node by its name', async (t) => {
-  const { environment, asked } = await fakeApi(t, (line) =>
-    line.startsWith('DELETE') ? [204, null] : [200, { ...node, draining: line.endsWith('/drain') }],
-  )
+  const { environment, asked } = await fakeApi(t, (line) => {
+    if (line === 'GET /api/v1/nodes') return [200, { items: [{ ...node, drainVersion: 3 }] }]
+    return line.startsWith('DELETE')
+      ? [204, null]
+      : [200, { ...node, draining: line.includes('/drain') }]
+  })
   t.match(await runWith(environment, 'node', 'drain', 'node-1'), {
     code: 0,
     stdout: /^node-1 {2}draining {2}2 sessions\nnode-1 is draining\. It gets no new work/,
@@ -69,9 +72,9 @@ t.test('drains, undrains and removes a node by its name', async (t) => {
   t.match(await runWith(environment, 'node', 'remove', 'a/b'), { stdout: 'a/b  removed\n' })
   const asJson = await runWith(environment, 'node', 'remove', 'a/b', '--json')
   t.strictSame(JSON.parse(asJson.stdout), { name: 'a/b', removed: true })
-  t.strictSame(asked.slice(0, 3), [
-    'POST /api/v1/nodes/node-1/drain',
-    'POST /api/v1/nodes/node-1/undrain',
+  t.strictSame(asked.filter((request) => !request.startsWith('GET')).slice(0, 3), [
+    'POST /api/v1/nodes/node-1/drain?drainVersion=3',
+    'POST /api/v1/nodes/node-1/undrain?drainVersion=3',
     'DELETE /api/v1/nodes/a%2Fb',
   ])
 })
@@ -163,8 +166,13 @@ t.test('node retire waits until the cluster has found the node empty', async (t)
   t.match(await retire({ ...retiring, retiring: undefined }), { code: 1, stderr: /undrained/ })
 })
 
+/** Answers a list and each change with this node. */
+function always(only: object): (line: string) => HttpResponse {
+  return (line) => [200, line.startsWith('GET') ? { items: [only] } : only]
+}
+
 t.test('node drain fails if the node that answers ignores the deadline', async (t) => {
-  const { environment } = await fakeApi(t, () => [200, { ...node, draining: true }])
+  const { environment } = await fakeApi(t, always({ ...node, draining: true }))
   t.match(await runWith(environment, 'node', 'drain', 'node-1', '--deadline', '1h'), {
     code: 1,
     stderr: /without a deadline/,
@@ -240,7 +248,7 @@ t.test('node list says why a node is unhealthy', async (t) => {
 
 t.test('node drain --wait does not wait for a lost server', async (t) => {
   const lost = { ...node, state: 'lost', draining: true, lostAt: node.seenAt }
-  const { environment } = await fakeApi(t, () => [200, lost])
+  const { environment } = await fakeApi(t, always(lost))
   t.match(await runWith(environment, 'node', 'drain', 'node-1', '--wait'), {
     code: 1,
     stderr: /node declare-dead node-1/,
