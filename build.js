@@ -72,6 +72,14 @@ const noVnc = {
   minify: true,
 }
 
+/** The scripts that RStudio's front adds to pages. */
+const rstudioPages = {
+  entryPoints: ['src/ides/rstudio/page/frames.ts', 'src/ides/rstudio/page/in-frame.ts'],
+  platform: 'browser',
+  target: 'es2022',
+  format: 'iife',
+}
+
 /** Travels as text with each session, so it must be short. */
 const runtimeReceiver = {
   entryPoints: { 'src/runtime-receiver': 'src/ides/runtime/receiver.ts' },
@@ -215,6 +223,7 @@ const parts = [
         },
       })
       await build({ ...common, ...runtimeReceiver })
+      await build({ ...common, ...rstudioPages })
       const { buildRuntime } = await import('./packaging/runtime.js')
       buildRuntime(root)
       const desktop = await build({ ...common, ...noVnc, plugins: [adaptedPackages] })

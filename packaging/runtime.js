@@ -38,6 +38,7 @@ const JOINED = {
     'page/jobs.ts',
     'page/memory.ts',
     'page/paths.ts',
+    'page/sign-in.ts',
     'page/versions.ts',
     'jupyter-extension.js',
   ],
@@ -70,7 +71,7 @@ function runtimeFiles(sources) {
   const read = (path) => {
     const text = readFileSync(join(sources, path), 'utf8')
     if (!path.endsWith('.ts')) return text
-    const globalName = `${basename(path, '.ts')}Script`
+    const globalName = `${basename(path, '.ts').replaceAll(/-(.)/g, (_, first) => first.toUpperCase())}Script`
     return transformSync(text, { loader: 'ts', format: 'iife', globalName }).code
   }
   // Without this file, Node would take the type of the scripts from a folder above, such as /tmp.

@@ -7,6 +7,10 @@ import type { z } from 'zod'
 export const ERRORS = {
   BAD_REQUEST: { status: 400, message: 'The server could not understand the request.' },
   NOT_SIGNED_IN: { status: 401, message: 'You are not signed in.' },
+  LINK_REFUSED: {
+    status: 403,
+    message: 'A link cannot open this part of a session. Open it from inside the session.',
+  },
   SIGN_IN_LINK_INVALID: {
     status: 401,
     message: 'This sign-in link has been used or has expired.',

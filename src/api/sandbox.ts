@@ -1,11 +1,12 @@
 import type { Middleware } from 'koa'
+import { SANDBOX } from '../auth/sandbox-policy.ts'
 
 // The page Files shows an HTML file in two frames. It sends the file to the outer one, which this route serves without an
 // origin, and which makes it the inner one. The inner frame inherits the policy. It needs the outer one, because only the
 // policy of its parent keeps a frame from navigating itself to a route or a session, with the user's cookie.
 
 const POLICY = [
-  'sandbox allow-scripts',
+  SANDBOX,
   "default-src 'none'",
   "script-src 'unsafe-inline' 'unsafe-eval' data: blob:",
   "style-src 'unsafe-inline' data: blob:",

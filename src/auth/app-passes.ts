@@ -9,16 +9,18 @@ import { cookieValues, HOST_PREFIX, type SignIn } from './credentials.ts'
 /** How long a code may take from Atelier's address to the app's, in ms. */
 const CODE_MS = 20_000
 
+export const signInSchema = z.strictObject({
+  id: z.string(),
+  user: z.string(),
+  at: z.number(),
+  renewedAt: z.number(),
+  end: z.number(),
+})
+
 const passSchema = z.strictObject({
   /** The app for which it is valid. */
   app: z.string(),
-  signIn: z.strictObject({
-    id: z.string(),
-    user: z.string(),
-    at: z.number(),
-    renewedAt: z.number(),
-    end: z.number(),
-  }),
+  signIn: signInSchema,
   /** The address of Atelier that the browser uses, such as `http://127.0.0.1:8787`. */
   home: z.string(),
 })
@@ -46,7 +48,7 @@ export interface UsedCodes {
 }
 
 /** Signs JSON with a key. */
-class SealedJson<T> {
+export class SealedJson<T> {
   readonly #key: Buffer
   readonly #schema: z.ZodType<T>
 

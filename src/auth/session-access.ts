@@ -11,6 +11,7 @@ import { comesFromUs } from './clients.ts'
 import type { SignIn } from './credentials.ts'
 import type { EpochFence } from './epoch-fence.ts'
 import type { SignIns, Visitor } from './sign-ins.ts'
+import type { ViewPass, ViewPasses } from './view-passes.ts'
 
 /** The access of a request to a session. */
 export interface Admission {
@@ -23,6 +24,8 @@ export interface Admission {
   renewal(): Promise<string | undefined>
   /** Called when the session has accepted the WebSocket. */
   upgraded?(): void
+  /** Returns a pass with which a sandboxed page in this folder loads its parts. */
+  passFor?(folder: string): string | undefined
 }
 
 /** Determines which users may open a web app at its own address. */
@@ -45,6 +48,11 @@ interface SessionAccessDeps {
   /** The cookies at the own addresses of web apps. */
   readonly appCookie: Pick<AppCookie, 'open' | 'seal'>
   readonly audience: AppAudience
+  /** Without it, sandboxed pages get no parts. */
+  readonly views?: {
+    readonly passes: Pick<ViewPasses, 'open' | 'seal'>
+    readonly addressOf: (request: IncomingMessage) => string
+  }
   readonly fence?: EpochFence
   /** True if a load balancer chooses among several nodes, so that responses name the node of their session. */
   readonly hintsNode?: boolean
@@ -87,6 +95,33 @@ export class SessionAccess {
         fence?.cookieFor(session, request.headers, () => isSecure(request)) ??
         (await signIns.renewal(visitor.signIn, isSecure(request))) ??
         this.#hintFor(request, session, `/s/${id}/`),
+      passFor: (folder) => this.#passFor(request, { session: id, folder, signIn: visitor.signIn }),
+    }
+  }
+
+  /**
+   * Returns the session of a sandboxed page, and the folder of that page. The pass must be for this session and this client,
+   * and its sign-in must last. Throws SESSION_NOT_FOUND. The caller checks that the request is for a part of the page.
+   */
+  async admitWithPass(
+    request: IncomingMessage,
+    id: string,
+    sealed: string,
+  ): Promise<Admission & { readonly folder: string }> {
+    const { signIns, sessions, views } = this.#deps
+    const pass = views?.passes.open(sealed)
+    const isValid = pass?.session === id && pass.address === views?.addressOf(request)
+    const visitor = isValid ? await signIns.visitorWith(pass.signIn, request) : undefined
+    const session = visitor && (await sessions.get(id))
+    if (!pass || !visitor || session?.user !== visitor.user)
+      throw new AtelierError('SESSION_NOT_FOUND')
+    return {
+      session,
+      folder: pass.folder,
+      // A page must not keep its reader signed in.
+      used: () => {},
+      follow: (end) => signIns.follow(visitor, end),
+      renewal: async () => undefined,
     }
   }
 
@@ -125,6 +160,13 @@ export class SessionAccess {
   /** Returns the session of a web app that the user of this sign-in may open. Throws SESSION_NOT_FOUND. */
   async sessionOfApp(request: IncomingMessage, app: WebApp, signIn: SignIn): Promise<Session> {
     return (await this.#opened(request, app, signIn)).session
+  }
+
+  #passFor(request: IncomingMessage, pass: Omit<ViewPass, 'address'>): string | undefined {
+    const { views } = this.#deps
+    const { id, user, at, renewedAt, end } = pass.signIn
+    const signIn = { id, user, at, renewedAt, end }
+    return views?.passes.seal({ ...pass, signIn, address: views.addressOf(request) })
   }
 
   /** Returns the Set-Cookie header with the session's node, unless the browser has sent it. */

@@ -102,12 +102,24 @@ export interface BrowserFrame {
 /** How many bytes of a frame's payload are examined. */
 export const FRAME_START_BYTES = 512
 
+/** Tells an IDE's own pages from the files of users that it shows. The patterns match paths below the session's prefix. */
+export interface IdePages {
+  /** The IDE's own pages, which keep Atelier's origin. Browsers show everything else in a sandbox. */
+  readonly own: RegExp
+  /** The folders whose pages may load the pictures and scripts beside them. The session serves those below `PARTS_PATH`. */
+  readonly folders?: RegExp
+  /** What links on other sites and in sandboxed pages may open. Missing if that is everything. */
+  readonly linked?: RegExp
+}
+
 /** A kind of IDE: how to start it and communicate with it. It has no state and starts nothing itself. */
 export interface Ide {
   /** True if the IDE serves `/s/<id>/…`, false if the proxy must remove this prefix. */
   readonly keepsPrefix: boolean
   /** Matches the cookies of the IDE's pages. The proxy hides them from web apps below the same path. */
   readonly cookies?: RegExp
+  /** Missing for the apps of a site, all of whose pages keep Atelier's origin. */
+  readonly pages?: IdePages
   /** Returns the command of a session. Throws AtelierError IDE_MISSING or IDE_INSTALLING with advice. */
   command(context: IdeContext): Promise<IdeCommand>
   /** Returns headers that the proxy adds to each request to the IDE. They never reach a browser. */
@@ -185,6 +197,6 @@ export interface IdeDeps {
   >
   /** Whether Jupyter keeps the output that arrives while no page is open. */
   readonly keepsOutput?: boolean | undefined
-  /** The most space that Jupyter's earlier versions of files take in a home. Without it, Jupyter keeps none. */
+  /** The most space that earlier versions of files take in a home. Without it, the IDE keeps none. */
   readonly historyMib?: number | undefined
 }

@@ -132,7 +132,7 @@ export class Ides {
         jupyterlab: new Jupyter({ name: 'jupyterlab', ...parts('jupyterlab') }),
         'jupyter-notebook': new Jupyter({ name: 'jupyter-notebook', ...parts('jupyter-notebook') }),
         vscode: new VsCode({ ...parts('vscode'), gallery }),
-        rstudio: new RStudio({ find: findRStudio, installation }),
+        rstudio: new RStudio({ find: findRStudio, installation, historyMib }),
       }
     }
     this.#ides = idesWith(

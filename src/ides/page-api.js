@@ -15,6 +15,10 @@ const MEMORY_PERCENTS = [90, 80]
 const KEEP_MS = 8 * 3_600_000
 const KEEP = 'Keep for 8 hours'
 const MORE_MEMORY = 'More memory…'
+const SIGN_IN = {
+  label: 'Sign in again',
+  message: 'Your sign-in has ended. Keep this tab open: it continues when you have signed in.',
+}
 /** The key under which browsers store the notices that the user has dismissed, in an IDE or on a page of Atelier. */
 const DISMISSED = 'atelier-notices-put-away'
 
@@ -31,6 +35,12 @@ async function ask(method, path, body, headers = {}) {
   if (response.ok) return answer
   const { code, message = response.statusText } = answer.error ?? {}
   throw Object.assign(new Error(message), { code })
+}
+
+/** Returns whether the user must sign in again. Throws if the server does not respond. */
+async function isSignedOut() {
+  const { status } = await fetch(`${location.origin}/api/v1/sessions/${SESSION}`)
+  return status === 401
 }
 
 /** True if only the user can start the session again. */

@@ -12,7 +12,7 @@ export interface FileVersionDeps extends FileDeps {
 const OFF_FOR_SITE = 'Your administrator has turned off earlier versions.'
 const OFF_FOR_USER = 'You have turned off earlier versions.'
 const NO_VERSIONS =
-  'This file has no versions. Jupyter keeps one each time a save replaces the file.'
+  'This file has no versions. Jupyter and RStudio keep one each time a save replaces the file.'
 
 const isOff = z.boolean().describe('True if you have turned off earlier versions.')
 

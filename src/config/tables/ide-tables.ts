@@ -61,7 +61,7 @@ export const idesTable = z
     }),
     history_mib: z.int().min(0).max(100_000).default(256).register(KEY_FACTS, {
       description:
-        'The most space in each home for the earlier versions of files that JupyterLab and Jupyter Notebook keep, in MiB. A file gets versions if it has at most half this size. 0 turns them off. Running sessions keep their setting.',
+        'The most space in each home for the earlier versions of files that JupyterLab, Jupyter Notebook and RStudio keep, in MiB. A file gets versions if it has at most half this size. 0 turns them off. Running sessions keep their setting.',
     }),
     jupyter_packages: requirementList.default([]).register(KEY_FACTS, {
       description:

@@ -1,9 +1,11 @@
-// Reads the versions that Jupyter keeps in the home: atelier_history/store.py and atelier_output/unsaved.py describe the folders.
 import { lstat, mkdir, readdir, rename, rmdir } from 'node:fs/promises'
 import { posix } from 'node:path'
+import { EARLIER_NAME, HISTORY, HISTORY_OFF, UNSAVED } from '../../ides/versions/layout.ts'
+import { exists } from '../changes.ts'
 import { type Bytes, onDisk, realPath } from '../path-text.ts'
 
-const EARLIER_NAME = /^(\d{13})(?:\.\w{1,10})?$/
+/** With the name of its page, the id of an unsaved version. */
+const UNSAVED_ID = 'unsaved-'
 
 export interface StoredVersion {
   /** Unique among the versions of its file. */
@@ -18,17 +20,17 @@ export interface StoredVersion {
   readonly keptAt: number
 }
 
+/** Reads and moves the versions that the IDEs keep in the home. */
 export class VersionStore {
   readonly history: Bytes
-  /** While this file exists, Jupyter keeps no earlier versions. */
+  /** While this file exists, no IDE keeps earlier versions. */
   readonly offMark: Bytes
   readonly #unsaved: Bytes
 
   constructor({ home }: { readonly home: Bytes }) {
-    const folder = posix.join(home, '.local/share/atelier/jupyter')
-    this.history = `${folder}/history`
-    this.offMark = `${folder}/history-off`
-    this.#unsaved = `${folder}/unsaved`
+    this.history = posix.join(home, HISTORY)
+    this.offMark = posix.join(home, HISTORY_OFF)
+    this.#unsaved = posix.join(home, UNSAVED)
   }
 
   /** Returns all versions, or those of one file: first the unsaved ones, each kind newest first. */
@@ -40,12 +42,15 @@ export class VersionStore {
       .filter((version) => original === undefined || version.original === original)
   }
 
-  /** Moves the earlier versions of a file or folder that has moved. Never throws: they then stay under the old path. */
+  /** Moves all versions of a file or folder that has moved. Never throws: they then stay under the old path. */
   async follow(from: Bytes, to: Bytes): Promise<void> {
     const [source, target] = [await withoutLinksAbove(from), await withoutLinksAbove(to)]
     if (source === target) return
-    for (const { path } of await this.#listEarlier(source)) {
-      const moved = this.history + target + path.slice((this.history + source).length)
+    for (const version of [...(await this.#listUnsaved()), ...(await this.#listEarlier(source))]) {
+      const { original, path } = version
+      if (!`${original}/`.startsWith(`${source}/`)) continue
+      const moved = this.#pathOf(version, target + original.slice(source.length))
+      if (await exists(moved)) continue
       await mkdir(onDisk(posix.dirname(moved)), { recursive: true })
         .then(() => rename(onDisk(path), onDisk(moved)))
         .catch(() => undefined)
@@ -53,13 +58,20 @@ export class VersionStore {
     }
   }
 
-  /** Removes a folder of the history and those above it, as far as they are empty. */
+  /** Removes a folder of the store and those above it, as far as they are empty. */
   async removeEmpty(folder: Bytes): Promise<void> {
-    if (folder === this.history) return
+    if (folder === this.history || folder === this.#unsaved) return
     await rmdir(onDisk(folder)).then(
       () => this.removeEmpty(posix.dirname(folder)),
       () => undefined,
     )
+  }
+
+  /** Returns where a version belongs if its file has this path. */
+  #pathOf({ kind, id }: StoredVersion, original: Bytes): Bytes {
+    return kind === 'earlier'
+      ? `${this.history}${original}/${id}`
+      : `${this.#unsaved}/${id.slice(UNSAVED_ID.length)}${original}`
   }
 
   async #listEarlier(below: Bytes): Promise<StoredVersion[]> {
@@ -81,7 +93,7 @@ export class VersionStore {
       const original = await withoutLinks(path)
       versions.push({
         ...file,
-        id: `unsaved-${page}`,
+        id: UNSAVED_ID + page,
         kind: 'unsaved',
         original,
         keptAt: file.savedAt,

@@ -9,11 +9,11 @@ import { ENCODINGS } from '../../ides/static-files/packed.ts'
 import type { SharedFiles } from '../../ides/static-files/shared-files.ts'
 import type { SessionCache } from '../../sessions/session-cache.ts'
 import {
-  isNavigation,
   redirectResponse,
   sendResponse,
   sendError,
 } from '../proxy/error-responses.ts'
+import { isNavigation } from '../proxy/navigation.ts'
 import type { DataPlane } from '../request-guard.ts'
 import {
   type FileAddress,

@@ -1,6 +1,7 @@
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http'
 import { asAtelierError, AtelierError, type ErrorCode } from '../../errors.ts'
 import { openingPath, type WebApp } from '../../sessions/web-apps/app-address.ts'
+import { isNavigation } from './navigation.ts'
 import { parseRoute } from './route.ts'
 
 /** Interval of automatic reloads, in seconds. */
@@ -17,9 +18,10 @@ const ADVICE: Partial<Record<ErrorCode, string>> = {
 }
 const APP_NOT_FOUND =
   'This web app does not exist or is not open for you. Its owner may have closed it, or its session may have ended.'
+const SIGNED_OUT = 'Your sign-in has ended. Sign in again in a new tab, and keep this one open.'
 const OTHER_ADVICE =
   'Wait a moment and try again. If the problem persists, contact your administrator.'
-const PERMANENT: readonly ErrorCode[] = ['SESSION_NOT_FOUND', 'NOT_FOUND', 'NOT_SIGNED_IN']
+const PERMANENT: readonly ErrorCode[] = ['SESSION_NOT_FOUND', 'NOT_FOUND', 'NOT_SIGNED_IN', 'LINK_REFUSED']
 /** The sections of the manual that explain an error. */
 const EXPLAINED: Partial<Record<ErrorCode, string>> = {
   IDE_UNREACHABLE: '/manual/administrators/troubleshooting.html#the-session-does-not-answer',
@@ -52,13 +54,6 @@ interface HttpResponse {
   readonly body: string
 }
 
-/** True if a user opens a page with this request; false for requests of scripts and programs. */
-export function isNavigation({ method, headers }: Pick<IncomingMessage, 'method' | 'headers'>) {
-  if (method !== 'GET' && method !== 'HEAD') return false
-  const mode = headers['sec-fetch-mode']
-  return mode === undefined ? /\btext\/html\b/.test(headers.accept ?? '') : mode === 'navigate'
-}
-
 /**
  * Returns the response for an error: an HTML page for navigation, JSON for programs. Users who open
  * a session that is starting or has ended are redirected to its page in the control plane. `home` is
@@ -73,6 +68,7 @@ export function errorResponse(
   // Responses below /api/ are always JSON, even in a browser tab.
   const navigation = isNavigation(request) && request.url?.startsWith('/api/') !== true
   if (error.code === 'NOT_SIGNED_IN') {
+    if (!navigation && isFromIdePage(request)) return signedOutResponse()
     // Programs get the same response as for a missing session.
     if (!navigation) return errorResponse(new AtelierError('SESSION_NOT_FOUND'), request)
     if (app === undefined) {
@@ -106,6 +102,22 @@ export function errorResponse(
   const shown =
     isOfApp && code === 'SESSION_NOT_FOUND' ? new AtelierError(code, APP_NOT_FOUND) : error
   return { status, headers, body: errorPage(shown, app === undefined ? '' : home) }
+}
+
+/** On plain HTTP, browsers send no Fetch Metadata. */
+function isFromIdePage({ headers, url = '' }: Pick<IncomingMessage, 'headers' | 'url'>): boolean {
+  const isFromPage = headers['sec-fetch-site'] === 'same-origin' || headers.referer !== undefined
+  return isFromPage && IDE_URL.test(url) && appAtOwnAddress(url) === undefined
+}
+
+/** The same for all ids, so it reveals no session. The pages of IDEs repeat a request that has this status. */
+function signedOutResponse(): HttpResponse {
+  const error = new AtelierError('NOT_SIGNED_IN', SIGNED_OUT)
+  return {
+    status: ENDED_STATUS,
+    headers: { 'cache-control': 'no-store', 'content-type': 'application/json; charset=utf-8' },
+    body: JSON.stringify({ ...error.toJSON(), message: error.message }),
+  }
 }
 
 /** Redirects a browser to another path of this server. */

@@ -5,6 +5,7 @@ import { AtelierError, systemCode } from '../../errors.ts'
 import { NODE_HINT } from '../../system/node-hint.ts'
 import { hasBody } from '../http-server.ts'
 import { afterReads } from './after-reads.ts'
+import { applySandbox, type Sandbox } from './sandbox.ts'
 import { noteSpent } from './spent-buffers.ts'
 import { type Target, upstreamError } from './target.ts'
 
@@ -27,6 +28,7 @@ interface ExchangeDeps {
   readonly body?: Buffer | undefined
   /** A Set-Cookie header that Atelier adds to the response. */
   readonly cookie?: string | undefined
+  readonly sandbox?: Sandbox | undefined
   /** Called when a successful response begins, and when it ends. */
   readonly onUsed: () => unknown
   /**
@@ -134,12 +136,13 @@ export class Exchange implements Dispatcher.DispatchHandler {
   }
 
   #begin(statusCode: number, received: IncomingHttpHeaders): void {
-    const { request, response, target, cookie, headers: sent } = this.#deps
+    const { request, response, target, cookie, sandbox, headers: sent } = this.#deps
     const headers = target.responseHeaders(
       received,
       request.headers.host,
       sent['x-forwarded-proto'],
     )
+    if (sandbox !== undefined) applySandbox(headers, statusCode, sandbox)
     // The rest of the request body would be parsed as the next request.
     if (!request.complete) headers.connection = 'close'
     const isEmpty = statusCode === 204 || statusCode === 304

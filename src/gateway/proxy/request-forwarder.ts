@@ -15,6 +15,7 @@ import {
 } from './route.ts'
 import { AttemptError, type WaitTimes, withRetries } from '../../nodes/peers/known-peers.ts'
 import { passes, type Target } from './target.ts'
+import { addressWithoutPass, addressWithPass, checkLink } from './view-redirects.ts'
 import { BriefSet } from '../../system/brief-set.ts'
 
 /**
@@ -110,18 +111,27 @@ export class RequestForwarder {
 
   async #forward(request: IncomingMessage, response: ServerResponse): Promise<void> {
     let target: Target | undefined
+    let route: SessionRoute | undefined
     try {
-      const route = parseRoute(request.url ?? '')
-      if (route.kind === 'redirect') {
-        sendResponse(request, response, redirectResponse(308, route.location))
+      const parsed = parseRoute(request.url ?? '')
+      if (parsed.kind === 'redirect') {
+        sendResponse(request, response, redirectResponse(308, parsed.location))
         return
       }
+      route = parsed
       const destination = await resolveTarget(request, 'request', route, this.#deps)
       target = destination.target
       const leave = destination.admission.follow(() => response.destroy())
       response.on('close', leave)
       if (target.peer !== undefined) {
         await this.#forwardToNode(request, response, route, destination)
+        return
+      }
+      const { pages } = this.#deps.facts.ides.get(destination.session.ide)
+      checkLink(request, route, pages)
+      const location = addressWithPass(request, route, destination, pages)
+      if (location !== undefined) {
+        sendResponse(request, response, redirectResponse(302, location))
         return
       }
       const cookie = await destination.admission.renewal()
@@ -134,7 +144,9 @@ export class RequestForwarder {
       }
       send(true)
     } catch (error) {
-      this.#deps.failures.send(request, response, error, target)
+      const location = route && addressWithoutPass(request, route, error)
+      if (location === undefined) this.#deps.failures.send(request, response, error, target)
+      else sendResponse(request, response, redirectResponse(302, location))
     }
   }
 
@@ -204,12 +216,12 @@ export class RequestForwarder {
   #exchange(
     request: IncomingMessage,
     response: ServerResponse,
-    { session, target, path, rest, signs, used }: Destination,
+    { session, target, path, rest, signs, used, sandbox }: Destination,
     onFailed: (error: AtelierError) => void,
     more: { readonly body?: Buffer | undefined; readonly cookie?: string | undefined },
   ): Exchange {
     const { method = 'GET', headers } = request
-    const isUse = signs.isUse({ method, path: rest, headers })
+    const isUse = sandbox?.part === undefined && signs.isUse({ method, path: rest, headers })
     return new Exchange({
       request,
       response,
@@ -218,6 +230,7 @@ export class RequestForwarder {
       headers: target.requestHeaders(request, this.#deps.clientOf(request), session.id),
       body: more.body,
       cookie: more.cookie,
+      sandbox,
       onUsed: () => isUse && used(),
       onFailed,
     })

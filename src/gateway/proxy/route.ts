@@ -12,9 +12,12 @@ import type { SealedHops } from '../../nodes/peers/sealed-hops.ts'
 import type { Activity } from '../../sessions/idle/activity.ts'
 import type { WebApp } from '../../sessions/web-apps/app-address.ts'
 import type { Ide } from '../../ides/ide.ts'
+import { findPageFolder, findPart, type Part, PARTS_PATH } from '../../ides/view-scope.ts'
 import { isSshPath, isSshUse } from '../../ides/ssh/protocol.ts'
 import { WEB_APP_USE } from '../../ides/web-app-use.ts'
 import { type Held, isFinal, type Location, type Session } from '../../sessions/session.ts'
+import { isNavigation } from './navigation.ts'
+import { isOwnPage, type Sandbox } from './sandbox.ts'
 import type { AppAddress, Apps, SessionFacts, Target } from './target.ts'
 import type { PeerTargets, SessionTargets } from './targets.ts'
 
@@ -23,9 +26,17 @@ import type { PeerTargets, SessionTargets } from './targets.ts'
  * adds the missing slash after the id or port.
  */
 type Route =
-  | { readonly kind: 'session'; readonly id: string; readonly rest: string }
+  | IdeRoute
   | AppRoute
   | { readonly kind: 'redirect'; readonly location: string }
+
+/** A URL of a session's IDE. That of a sandboxed page or of its parts is `/s/<id>/.view/<pass>/…`. */
+interface IdeRoute {
+  readonly kind: 'session'
+  readonly id: string
+  readonly rest: string
+  readonly pass?: string
+}
 
 /** A URL inside a session: its IDE, or a web app that it serves. */
 export type SessionRoute = Exclude<Route, { kind: 'redirect' }>
@@ -61,6 +72,7 @@ export interface RoutingFacts {
 const SESSION_URL = /^\/s\/([A-Za-z0-9_-]{1,64})(\/[^?#]*)?(\?[^#]*)?$/
 /** One to five digits without a leading zero. RStudio itself uses `/p/` with eight digits. */
 const APP_PATH = /^\/([pa]|\.app)\/([1-9]\d{0,4})(\/.*)?$/
+const VIEW_PATH = /^\/\.view\/([\w.-]+)(\/.*)$/
 const MAX_PORT = 65_535
 const NO_ID = /^\/s\/?(?:\?|$)/
 const NOT_PRINTABLE_ASCII = /[^\x21-\x7e]/
@@ -77,6 +89,8 @@ export function parseRoute(url: string): Route {
   if (id === undefined || NOT_PRINTABLE_ASCII.test(url)) throw new AtelierError('BAD_REQUEST')
   if (path === undefined) return { kind: 'redirect', location: `/s/${id}/${query}` }
   if (MAY_BE_AMBIGUOUS.test(path) && !isPlainPath(path)) throw new AtelierError('BAD_REQUEST')
+  const [, pass, viewed] = VIEW_PATH.exec(path) ?? []
+  if (pass !== undefined) return { kind: 'session', id, rest: viewed + query, pass }
   return appRoute(id, path, query) ?? { kind: 'session', id, rest: path + query }
 }
 
@@ -187,12 +201,14 @@ export interface Destination {
   readonly admission: Admission
   /** Records that the user is active. */
   readonly used: () => void
+  /** Set if the target is an IDE, and the response is not one of its own pages. */
+  readonly sandbox: Sandbox | undefined
 }
 
 const SSH_USE: Destination['signs'] = { isUse: () => false, isUseFrame: isSshUse }
 
 export interface RouteDeps {
-  readonly access: Pick<SessionAccess, 'admit' | 'admitToApp'>
+  readonly access: Pick<SessionAccess, 'admit' | 'admitToApp' | 'admitWithPass'>
   readonly sshAccess: Pick<SshAccess, 'admit'>
   readonly facts: SessionFacts
   readonly hops: SealedHops
@@ -236,15 +252,19 @@ export async function resolveTarget(
   const sshHeaders = 'sshHeaders' in admission ? admission.sshHeaders : undefined
   const signs = sshHeaders ? SSH_USE : route.kind === 'app' ? WEB_APP_USE : ide
   // No spread here: V8 would create new hidden classes for each request.
-  const destination = (path: string, target: Target): Destination => {
-    return { session, admission, rest, signs, used, path, target }
+  const destination = (path: string, target: Target, sandbox?: Sandbox): Destination => {
+    return { session, admission, rest, signs, used, path, target, sandbox }
   }
   // Forward the full URL; the other node parses it.
   if (hop.kind === 'node') return destination(request.url ?? '', peerTargets.of(hop.peer))
   if (sshHeaders) return destination(rest, targets.ofSsh(session, hop.location, sshHeaders))
   if (route.kind === 'session') {
-    const path = idePath(session.id, rest, ide.keepsPrefix)
-    return destination(path, targets.ofIde(session, hop.location))
+    const part = 'part' in admission ? admission.part : undefined
+    const below = part === undefined ? rest : `${PARTS_PATH}/${part.depth}${rest}`
+    const isOwn = part === undefined && (ide.pages === undefined || isOwnPage(ide.pages, rest))
+    const target = targets.ofIde(session, hop.location)
+    const sandbox = isOwn ? undefined : { rest, part }
+    return destination(idePath(session.id, below, ide.keepsPrefix), target, sandbox)
   }
   const [app] = await apps.find(session, route.port)
   if (app === undefined) throw new AtelierError('PORT_NOT_SERVED')
@@ -258,12 +278,37 @@ function admit(
   route: SessionRoute,
   kind: 'request' | 'upgrade',
   { access, sshAccess }: RouteDeps,
-): Promise<Admission | SshAdmission> {
+): Promise<Admission | SshAdmission | PartAdmission> {
+  if (route.kind === 'session' && route.pass !== undefined) {
+    if (kind === 'upgrade') throw new AtelierError('NOT_FOUND')
+    return admitToView(request, route, route.pass, access)
+  }
   if (kind === 'upgrade' && route.kind === 'session' && isSshPath(route.rest))
     return sshAccess.admit(request, route.id)
   return route.kind === 'app' && route.hasOwnAddress
     ? access.admitToApp(request, route, kind)
     : access.admit(request, route.id, kind)
+}
+
+type PartAdmission = Admission & { readonly part: Part }
+
+/** A page in the folder of the pass opens with the user's cookie, if the request has it. All other requests get only parts. */
+async function admitToView(
+  request: IncomingMessage,
+  { id, rest }: IdeRoute,
+  pass: string,
+  access: RouteDeps['access'],
+): Promise<Admission | PartAdmission> {
+  if (request.method !== 'GET' && request.method !== 'HEAD')
+    throw new AtelierError('METHOD_NOT_ALLOWED')
+  const admission = await access.admitWithPass(request, id, pass)
+  if (isNavigation(request) && findPageFolder(rest)?.startsWith(admission.folder)) {
+    const withCookie = await access.admit(request, id, 'request').catch(() => undefined)
+    if (withCookie !== undefined) return withCookie
+  }
+  const part = findPart(admission.folder, rest)
+  if (part === undefined) throw new AtelierError('SESSION_NOT_FOUND')
+  return { ...admission, part }
 }
 
 /**

@@ -5,7 +5,7 @@ export interface Change {
   readonly lines: readonly string[]
 }
 
-/** A version of a file that a save in Jupyter has replaced, or that a closed tab has not saved. */
+/** A version of a file that a save in Jupyter or RStudio has replaced, or that a closed tab has not saved. */
 export interface FileVersion {
   readonly id: string
   readonly kind: 'earlier' | 'unsaved'

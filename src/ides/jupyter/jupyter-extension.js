@@ -100,9 +100,12 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
   let warning
   /** When the run began to which this page's kernels belong. */
   let run
+  let untilSignedIn
 
   const look = async () => {
-    const session = await ask('GET', `/sessions/${SESSION}`).catch(() => undefined)
+    const session = await ask('GET', `/sessions/${SESSION}`).catch(({ code }) => {
+      if (code === 'NOT_SIGNED_IN') void untilSignedIn()
+    })
     if (session === undefined) return undefined
     run ??= session.startedAt
     if (hasEnded(session)) void offerStart(session)
@@ -243,6 +246,7 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
     provides: IConnectionLost,
     activate(started) {
       app = started
+      untilSignedIn = signInScript.holdWhileSignedOut(app)
       const lookAtAll = () => void Promise.allSettled([look(), showNotices()])
       // JupyterLab shows no notifications that come earlier.
       void started.restored.then(() => {
@@ -254,7 +258,7 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
         if (isAsking) return
         const session = await look()
         const { baseUrl } = app.serviceManager.serverSettings
-        if (session === undefined)
+        if (session === undefined && !(await isSignedOut().catch(() => false)))
           await showWhileOffline(() => ConnectionLost(...lost), Dialog, baseUrl)
       }
     },

@@ -7,6 +7,7 @@ import type {
   IdeCommand,
   IdeContext,
   IdeDeps,
+  IdePages,
   Probe,
 } from '../ide.ts'
 import { jupyterScript } from './jupyter-script.ts'
@@ -14,10 +15,20 @@ import { hasUnsavedOutput } from './kept-output/kept-output.ts'
 
 type JupyterName = 'jupyterlab' | 'jupyter-notebook'
 
+export const JUPYTER_PAGES: IdePages = {
+  // The second line has the pages of nbgitpuller, and the web apps of jupyter-server-proxy and Voilà.
+  own: new RegExp(
+    '^/(?:(?:nbclassic/)?(?:lab|doc|tree|notebooks|edit|view|consoles|terminals)|login|logout|static|nbextensions' +
+      '|git-pull|proxy|voila/(?:render|tree)|)(?:/|$)',
+  ),
+  folders: /^\/files\//,
+}
+
 /** JupyterLab 4, Jupyter Notebook 7 or Debian's Notebook 6 on a unix socket. The session's secret is its token. */
 export class Jupyter implements Ide {
   readonly #name: JupyterName
   readonly keepsPrefix = true
+  readonly pages = JUPYTER_PAGES
   /** The cookies of Jupyter's pages, for XSRF protection and sign-in. */
   readonly cookies = /^(?:_xsrf$|username-)/
   readonly ready = jupyterReady

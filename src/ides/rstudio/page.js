@@ -93,8 +93,8 @@ function stateMessage({ error, state, reason, willResume, ...outlook }, larger) 
     ]
   }
   if (error?.code === 'NOT_SIGNED_IN') {
-    const actions = { 'Sign in': () => window.open('/', 'atelier-home') }
-    return ['You are signed out. Sign in again to continue.', { severity: 'warning', actions }]
+    const actions = { [SIGN_IN.label]: () => window.open('/', '_blank') }
+    return [SIGN_IN.message, { severity: 'warning', actions }]
   }
   if (willResume) return [`${reason ?? ''} Keep this page open.`, { severity: 'warning' }]
   if (hasEnded({ state })) {

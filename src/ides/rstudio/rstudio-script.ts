@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path'
 import { shellQuote } from '../../system/shell-quote.ts'
-import type { IdeContext, OwnProgram } from '../ide.ts'
+import type { IdeContext, IdeDeps, OwnProgram } from '../ide.ts'
 import { sessionScript } from '../session-script.ts'
 import type { RSession } from './find-rstudio.ts'
 import { type FrontSettings, STATES } from './front/protocol.ts'
@@ -18,10 +18,10 @@ const SERVER_IN_IMAGE = {
 /** Returns the script that enters the environment of an RStudio session and becomes its front. */
 export function rstudioScript(
   rstudio: RServer | RSession,
-  context: IdeContext & { readonly program: OwnProgram },
+  context: IdeContext & Pick<IdeDeps, 'historyMib'> & { readonly program: OwnProgram },
 ): string {
-  const { sessionId, prefix, home } = context
-  const settings: FrontSettings = { sessionId, prefix, home, ...backendOf(rstudio) }
+  const { sessionId, prefix, home, historyMib } = context
+  const settings: FrontSettings = { sessionId, prefix, home, historyMib, ...backendOf(rstudio) }
   return sessionScript('ides/rstudio/rstudio.sh', context, {
     GIVEN_SETTINGS: JSON.stringify(settings),
   })

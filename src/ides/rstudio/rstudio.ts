@@ -5,6 +5,7 @@ import type {
   IdeCommand,
   IdeContext,
   IdeDeps,
+  IdePages,
   IdeRequest,
   Probe,
 } from '../ide.ts'
@@ -24,9 +25,28 @@ const frontStatus = z.object({
   ignoredOptions: z.array(z.string()).optional(),
 })
 
+/** The paths that come from RStudio, R or an installed package. */
+const OWN_PAGES = [
+  /(?:index\.htm|progress|upload|view_pdf|auth-[\w-]+|graphics\/plot_zoom|tutorial\/(?:home|run)\/?)?$/,
+  /(?:rpc|events|rstudio|js|css|docs|static\/atelier-files|grid_resource|pdf_js|profiler_resource)\//,
+  // The pane Help needs access to its page. A package can run code anyway.
+  /(?:help\/(?:library|doc)|python)\//,
+  // The web apps that RStudio Server forwards itself.
+  /p6?\//,
+]
+
+export const RSTUDIO_PAGES: IdePages = {
+  own: new RegExp(`^/(?:${OWN_PAGES.map(({ source }) => source).join('|')})`),
+  folders:
+    /^\/(?:files|session|rmd_output|html_preview|chunk_output|presentation|profiles|help\/session)\//,
+  // Other addresses run R code, such as the preview of a help file.
+  linked: /^\/(?:$|\?|auth-|files\/|session\/|p6?\/)/,
+}
+
 /** RStudio behind the front of its session (`front/`), with or without RStudio Server. The proxy removes the prefix. */
 export class RStudio implements Ide {
   readonly keepsPrefix = false
+  readonly pages = RSTUDIO_PAGES
   readonly isUse = isRStudioUse
   readonly isUseFrame = isRStudioUseFrame
   readonly removalScript = removalScript
@@ -40,12 +60,12 @@ export class RStudio implements Ide {
 
   /** Returns the command of a session. Throws like `Ide.command`. */
   async command(context: IdeContext): Promise<IdeCommand> {
-    const { find, installation } = this.#deps
+    const { find, installation, historyMib } = this.#deps
     const found = await find()
     const { program } = context
     // Without the program, the caller only checks that RStudio is installed.
     if (program === undefined) return { script: '', environment: {} }
-    const script = rstudioScript(found, { ...installation, ...context, program })
+    const script = rstudioScript(found, { ...installation, ...context, program, historyMib })
     return { script, environment: {} }
   }
 

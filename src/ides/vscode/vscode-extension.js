@@ -11,6 +11,7 @@ let storage
 /** When the run began to which this window is connected. */
 let run
 let isWaiting = false
+let isOfferingSignIn = false
 /** The entry of the status bar with the session's memory. */
 let gauge
 
@@ -66,7 +67,10 @@ function look() {
 }
 
 async function lookAtSession() {
-  const session = await ask('GET', `/sessions/${SESSION}`)
+  const session = await ask('GET', `/sessions/${SESSION}`).catch((error) => {
+    if (error.code === 'NOT_SIGNED_IN') void offerSignIn()
+    throw error
+  })
   const { stateAt, startedAt, reason, willResume, resumed } = session
   run ??= startedAt
   gauge.text = memoryUse(session)
@@ -97,6 +101,16 @@ async function lookAtSession() {
   const text = `${warning.message} ${warning.detail ?? ''}`.trim()
   const chosen = await window.showWarningMessage(text, ...Object.keys(actions))
   await actions[chosen]?.().catch((error) => window.showErrorMessage(error.message))
+}
+
+/** VS Code reconnects when the user has signed in. */
+async function offerSignIn() {
+  if (isOfferingSignIn) return
+  isOfferingSignIn = true
+  if (await window.showWarningMessage(SIGN_IN.message, { modal: true }, SIGN_IN.label))
+    await commands.executeCommand('atelier.home')
+  // The next offer must leave time to sign in, or to copy unsaved text.
+  setTimeout(() => (isOfferingSignIn = false), 2 * LOOK_MS)
 }
 
 async function showKill(session) {

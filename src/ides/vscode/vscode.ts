@@ -5,6 +5,7 @@ import type {
   IdeCommand,
   IdeContext,
   IdeDeps,
+  IdePages,
   Probe,
 } from '../ide.ts'
 import { galleryVariable } from './gallery.ts'
@@ -15,9 +16,15 @@ interface VsCodeDeps extends IdeDeps {
   readonly gallery?: string | undefined
 }
 
+/** The window and the files of the installation. Users' files come from `vscode-remote-resource`. */
+export const VSCODE_PAGES: IdePages = {
+  own: /^\/(?:$|(?:\w+-[0-9a-f]+\/)?(?:_?static\/|callback$))/,
+}
+
 /** VS Code as code-server on a unix socket. It needs no prefix and no secret. */
 export class VsCode implements Ide {
   readonly keepsPrefix = false
+  readonly pages = VSCODE_PAGES
   readonly isUse = isVsCodeUse
   readonly isUseFrame = isVsCodeUseFrame
   readonly cookies = /^(?:code-server-|vscode-)/

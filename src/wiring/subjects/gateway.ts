@@ -6,6 +6,7 @@ import { AppCodes, AppCookie } from '../../auth/app-passes.ts'
 import { AuditedAccess } from '../../auth/audited-access.ts'
 import { EpochFence } from '../../auth/epoch-fence.ts'
 import { SessionAccess } from '../../auth/session-access.ts'
+import { ViewPasses } from '../../auth/view-passes.ts'
 import { SshAccess } from '../../auth/ssh-access.ts'
 import { dataPaths } from '../../config.ts'
 import { PostgresUsedCodes } from '../../database/stores/auth/used-app-codes.ts'
@@ -64,6 +65,10 @@ function webAppAccess(
     signIns,
     isSecure,
     appCookie,
+    views: {
+      passes: new ViewPasses({ clusterKey }),
+      addressOf: (request) => clientOf(request).address,
+    },
     fence,
     hintsNode: live.config.cluster.enabled && live.config.routing.mode === 'load-balancer',
     audited: new AuditedAccess({ audit, clientOf, isFromPeer }),

@@ -1,7 +1,8 @@
 import t from 'tap'
+import { isNavigation } from '../../../src/gateway/proxy/navigation.ts'
 import { AtelierError } from '../../../src/errors.ts'
 import { nodeUnreachable, sessionLost } from '../../../src/nodes/peers/known-peers.ts'
-import { errorResponse, isNavigation } from '../../../src/gateway/proxy/error-responses.ts'
+import { errorResponse } from '../../../src/gateway/proxy/error-responses.ts'
 import { upstreamError } from '../../../src/gateway/proxy/target.ts'
 
 const page = { method: 'GET', url: '/s/abc/lab', headers: { 'sec-fetch-mode': 'navigate' } }

@@ -14,7 +14,7 @@ import { join } from 'node:path'
 import { createSecureContext } from 'node:tls'
 import type { Duplex } from 'node:stream'
 import { AtelierError } from '../../../src/errors.ts'
-import type { Ide } from '../../../src/ides/ide.ts'
+import type { Ide, IdePages } from '../../../src/ides/ide.ts'
 import type { Log } from '../../../src/log.ts'
 import type { SessionAccess } from '../../../src/auth/session-access.ts'
 import { identifyClient } from '../../../src/auth/clients.ts'
@@ -145,6 +145,9 @@ export async function stage(
     waitTimes?: WaitTimes
     lingerMs?: number
     apps?: Apps
+    /** By default, everybody but the user eve gets in. */
+    access?: SessionAccess
+    pages?: IdePages
     /** The name of the node. */
     node?: string
     peers?: Peers
@@ -175,6 +178,7 @@ export async function stage(
   const ide = (name: string): Ide => ({
     keepsPrefix: name !== 'vscode',
     command: () => Promise.reject(new Error('not here')),
+    ...(deps.pages && { pages: deps.pages }),
     ...(name === 'vscode' && { cookies: /^ide-/ }),
     headers: (secret): Record<string, string> =>
       name === 'vscode' ? {} : { Authorization: `token ${secret}` },
@@ -220,7 +224,11 @@ export async function stage(
   const plane = new SessionProxy({
     ...shared,
     server,
-    access: { admit, admitToApp: (request, { id }, kind) => admit(request, id, kind) },
+    access: deps.access ?? {
+      admit,
+      admitToApp: (request, { id }, kind) => admit(request, id, kind),
+      admitWithPass: () => Promise.reject(new AtelierError('SESSION_NOT_FOUND')),
+    },
     sshAccess: { admit: () => Promise.reject(new Error('no SSH here')) },
     apps: deps.apps ?? NO_APPS,
     withheld: 'X-Remote-User',

@@ -1,4 +1,4 @@
-"""Decides which earlier versions stay. docs/reference/notebook-details.md states these bounds."""
+"""Decides which earlier versions stay. docs/reference/notebook-details.md states these bounds, and versions/retention.ts has them too."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 """Stores earlier versions. Those of /a/b.ipynb are the files <folder>/a/b.ipynb/<ms when it was replaced>.ipynb.
 
-Their modification time is that of their save. src/files/versions/ reads, moves and clears the same folder.
+Their modification time is that of their save. RStudio's front (src/ides/versions/) and src/files/versions/ use the same folder.
 """
 
 from __future__ import annotations

@@ -52,11 +52,16 @@ class UnsavedVersions:
                 for folder in list(file.relative_to(self._folder).parents)[:-1]:
                     (self._folder / folder).rmdir()
 
-    # Follows a notebook or a folder to its new path.
+    # Follows a notebook or a folder to its new path. A version may name its notebook through other links.
     def rename(self, old: str, new: str) -> None:
-        for page in self._folder.glob("[!.]*"):
-            if (page / old.lstrip("/")).exists():
-                os.renames(page / old.lstrip("/"), page / new.lstrip("/"))
+        source = Path(os.path.realpath(os.path.dirname(old)), os.path.basename(old))
+        for file in [Path(folder, name) for folder, _, names in os.walk(self._folder) for name in names]:
+            page, *rest = file.relative_to(self._folder).parts
+            notebook = Path(os.path.realpath(os.path.join("/", *rest)))
+            if rest and (notebook == source or source in notebook.parents):
+                moved = self._folder / page / new.lstrip("/") / notebook.relative_to(source)
+                if not moved.exists():
+                    os.renames(file, moved)
 
 
 # Returns the cells that differ in their code or output. Empty cells at the end do not count, because running the last cell adds one.

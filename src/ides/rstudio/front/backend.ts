@@ -1,5 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
+import type { History } from '../../versions/history.ts'
+import type { PageParts } from './page-parts.ts'
 import type { Environment } from './protocol.ts'
 import type { RunFiles } from './run-files.ts'
 import type { SessionState } from './session-state.ts'
@@ -22,6 +24,8 @@ export interface BackendDeps {
   readonly directory: string
   readonly environment: Environment
   readonly state: SessionState
+  readonly history: History
+  readonly pageParts: PageParts
   readonly stop: AbortSignal
   readonly log: (line: string) => void
   /** Reports that R has ended unexpectedly. RStudio Server tells its page itself. */

@@ -1,3 +1,5 @@
+import type { History } from '../../versions/history.ts'
+
 /** The body of a response in RStudio's JSON-RPC. */
 export interface Reply {
   readonly result?: unknown
@@ -8,6 +10,10 @@ export interface Reply {
 export interface Call {
   readonly params: readonly unknown[]
   readonly home: string
+  readonly history: History
+  readonly log: (line: string) => void
+  /** Makes another call in the name of the same page. */
+  readonly request: (method: string, params: readonly unknown[]) => Promise<Reply>
   /** Passes the call to R. Returns whether R has reported success. */
   readonly send: () => Promise<boolean>
 }

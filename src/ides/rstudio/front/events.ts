@@ -3,7 +3,7 @@ const LOCAL_URL = /^http:\/\/(?:127\.0\.0\.1|localhost|0\.0\.0\.0|\[::1\]):(\d+)
 /** RStudio's complaint if there is no Quarto at all. With an old Quarto, it names the version. */
 const NO_QUARTO = 'Quarto CLI version  is installed'
 
-interface ClientEvent {
+export interface ClientEvent {
   readonly type: string
   readonly data: unknown
 }
@@ -11,13 +11,15 @@ interface ClientEvent {
 /**
  * Adapts the JSON of R's events. Addresses of Shiny and other apps lead through Atelier, which RStudio Server does itself
  * but the rsession without it does not. The warning about a missing Quarto is dropped, because Render says so to the users
- * who need it.
+ * who need it. `onPreview` gets the events that may announce a preview.
  */
-export function adaptEvents(json: string): string {
-  if (!json.includes('http:') && !json.includes(NO_QUARTO)) return json
+export function adaptEvents(json: string, onPreview?: (event: ClientEvent) => void): string {
+  if (!['http:', NO_QUARTO, '_completed'].some((text) => json.includes(text))) return json
   const body = JSON.parse(json) as { result?: unknown }
   if (!Array.isArray(body.result)) return json
-  return JSON.stringify({ ...body, result: (body.result as ClientEvent[]).map(adaptEvent) })
+  const events = body.result as ClientEvent[]
+  for (const event of events) onPreview?.(event)
+  return JSON.stringify({ ...body, result: events.map(adaptEvent) })
 }
 
 function adaptEvent(event: ClientEvent): ClientEvent {

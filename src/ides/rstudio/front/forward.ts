@@ -13,7 +13,8 @@ import { connectToSocket } from '../../../system/full-backlog.ts'
 import type { Call, Reply, Watcher } from './calls.ts'
 import { requestWholeText, checkSave } from './checked-save.ts'
 import { adaptEvents } from './events.ts'
-import { withScript } from './page.ts'
+import { frameScript, opensFrame, withScript } from './page.ts'
+import type { PageParts } from './page-parts.ts'
 import type { SessionState } from './session-state.ts'
 import { shareUpload } from './shared-upload.ts'
 
@@ -46,14 +47,17 @@ export function pathOf({ url = '' }: IncomingMessage): string {
   return url.split('?', 1)[0] ?? ''
 }
 
-interface Target {
+interface Target extends Pick<Call, 'history' | 'log'> {
   readonly socket: Socket
+  /** The path of that socket, for further connections. */
+  readonly socketPath: string
   readonly headers?: OutgoingHttpHeaders
   /** The body of the request, if the caller has read it. */
   readonly body?: string | undefined
   /** The path of the session, if links in R's help need it. */
   readonly prefix?: string
   readonly state: Pick<SessionState, 'protectProject'>
+  readonly pageParts: Pick<PageParts, 'noteEvent'>
   readonly stop: AbortSignal
 }
 
@@ -69,12 +73,18 @@ export async function forward(
   const watcher = WATCHERS.get(pathOf(request))
   if (watcher !== undefined) return forwardWatched(request, response, to, watcher)
   const adapt = adapterOf(request, to)
-  const answer = await exchange(request, response, to, adapt !== undefined)
+  const isFrame = opensFrame(request)
+  const answer = await exchange(request, response, to, isFrame || adapt !== undefined)
   const { connection: _, ...received } = answer.headers
   const status = answer.statusCode ?? 502
-  if (adapt === undefined || status !== 200 || received['content-encoding'] !== undefined) {
-    return pipeline(answer, response.writeHead(status, received))
+  const isReadable = status === 200 && received['content-encoding'] === undefined
+  if (isFrame && isReadable && adapt === undefined && received['content-type']?.includes('/html')) {
+    const { 'content-length': _length, ...headers } = received
+    await pipeline(answer, response.writeHead(status, headers), { end: false })
+    return void response.end(frameScript())
   }
+  if (adapt === undefined || !isReadable)
+    return pipeline(answer, response.writeHead(status, received))
   const body = adapt(await text(answer))
   // R announces its save, and RStudio would then block the page with a progress message that never ends.
   if (to.stop.aborted) return respondWithRetry(response)
@@ -88,6 +98,7 @@ async function exchange(
   response: ServerResponse,
   to: Target,
   isRead: boolean,
+  path = request.url,
 ): Promise<IncomingMessage> {
   const headers = {
     ...request.headers,
@@ -95,7 +106,7 @@ async function exchange(
     ...(isRead && { 'accept-encoding': 'identity' }),
     connection: 'close',
   }
-  const { method, url: path } = request
+  const { method } = request
   const sent = send({ createConnection: () => to.socket, method, path, headers })
   // Errors after the response has begun also end the response.
   sent.on('error', () => {})
@@ -123,9 +134,20 @@ async function forwardWatched(
     const answer = await exchange(request, response, { ...to, body }, true)
     return { answer, json: await text(answer) }
   }
+  const call = JSON.parse(body) as Partial<Call>
   const reply = await watcher({
-    params: (JSON.parse(body) as Partial<Call>).params ?? [],
+    params: call.params ?? [],
     home: homedir(),
+    history: to.history,
+    log: to.log,
+    async request(method, params) {
+      const other = JSON.stringify({ ...call, method, params })
+      const headers = { ...to.headers, 'content-length': Buffer.byteLength(other) }
+      const target = { ...to, socket: await connectToSocket(to.socketPath), headers, body: other }
+      const answer = await exchange(request, response, target, true, `/rpc/${method}`)
+      const json = await text(answer)
+      return answer.statusCode === 200 ? (JSON.parse(json) as Reply) : {}
+    },
     async send() {
       const { answer, json } = await (sent ??= ask())
       return answer.statusCode === 200 && 'result' in (JSON.parse(json) as Reply)
@@ -139,11 +161,11 @@ async function forwardWatched(
 
 function adapterOf(
   request: IncomingMessage,
-  { state, prefix }: { state: Pick<SessionState, 'protectProject'>; prefix?: string },
+  { state, prefix, pageParts }: Target,
 ): ((body: string) => string) | undefined {
   const path = pathOf(request)
   if (path === '/') return withScript
-  if (path === '/events/get_events') return adaptEvents
+  if (path === '/events/get_events') return (json) => adaptEvents(json, pageParts.noteEvent)
   if (prefix !== undefined && VIGNETTES.test(path)) {
     return (html) => html.replaceAll(/(?<=href=['"])(?=\/(?:library|doc)\/)/g, `${prefix}/help`)
   }

@@ -1,10 +1,13 @@
 import { once } from 'node:events'
 import { chmodSync, rmSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
-import type { RSessionStart } from './backend.ts'
+import { homedir } from 'node:os'
+import { History } from '../../versions/history.ts'
+import type { Backend, RSessionStart } from './backend.ts'
 import { chooseInImage, chooseOnHost } from './choose-rstudio.ts'
 import { respondWithRetry, sendJson } from './forward.ts'
 import { ownSession } from './own-session.ts'
+import { PageParts } from './page-parts.ts'
 import { respondToTrustRequest, pageScript, SCRIPT_PATH, TRUST_PATH } from './page.ts'
 import {
   type Crash,
@@ -69,7 +72,10 @@ export async function runFront(context: FrontContext): Promise<number> {
   const onCrash = (isKilled: boolean) => {
     crash = { at: Date.now(), isKilled, restoresFrom: workspace.savedAt() }
   }
-  const deps = { ...parts, environment, prepare, onCrash }
+  const maxBytes = (settings.historyMib ?? 0) * 2 ** 20
+  const history = new History({ home: homedir(), maxBytes })
+  const pageParts = new PageParts({ home: homedir() })
+  const deps = { ...parts, environment, history, pageParts, prepare, onCrash }
   const chosen = hostRoot === '' ? chooseOnHost(settings) : await chooseInImage(settings, deps)
   const backend = await ('server' in chosen
     ? startServer(chosen.server, deps)
@@ -89,6 +95,9 @@ export async function runFront(context: FrontContext): Promise<number> {
     ignoredOptions,
   })
   const script = pageScript(settings)
+  const serve: Backend['respond'] = async (request, response) => {
+    if (!(await pageParts.respond(request, response))) await backend.respond(request, response)
+  }
   const respond: RequestListener = (request, response) => {
     if (request.url === STATUS_PATH) return sendJson(response, status())
     if (request.url === TRUST_PATH) return void respondToTrustRequest(request, response, directory)
@@ -97,7 +106,7 @@ export async function runFront(context: FrontContext): Promise<number> {
       return void response.writeHead(200, headers).end(script)
     }
     if (stop.aborted) return respondWithRetry(response)
-    backend.respond(request, response).catch((error: unknown) => {
+    serve(request, response).catch((error: unknown) => {
       log(`RStudio cannot respond to ${request.url?.split('?')[0]}: ${String(error)}`)
       response.destroy()
     })

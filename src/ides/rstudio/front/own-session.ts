@@ -44,7 +44,7 @@ const UNAVAILABLE = { code: 2, message: 'Service unavailable' }
  * a page needs R: at first, after "Restart R", after `q()` and after a switch of project. Throws if no R is usable.
  */
 export async function ownSession(build: string, deps: BackendDeps): Promise<Backend> {
-  const { prefix, directory, state, stop, log } = deps
+  const { prefix, directory, state, history, pageParts, stop, log } = deps
   const { username, uid } = userInfo()
   const rstudio = join(build, 'env/lib/rstudio')
   // All accounts may use the socket of rsession, so its folder is private.
@@ -119,7 +119,8 @@ export async function ownSession(build: string, deps: BackendDeps): Promise<Back
         return stop.aborted ? respondWithRetry(response) : refuse(request, response)
       const end = exited
       const headers = { 'x-rstudiouseridentity': username }
-      await forward(request, response, { socket, headers, body, state, prefix, stop }).catch(
+      const target = { socket, socketPath, headers, body, state, history, pageParts, prefix, stop, log }
+      await forward(request, response, target).catch(
         async () => {
           // An R that restarts drops the calls that wait for it, such as input that follows at once.
           const isDropped =

@@ -16,10 +16,23 @@ export function withScript(html: string): string {
 
 /** Returns Atelier's script for the pages of a session. */
 export function pageScript({ sessionId, home }: Pick<FrontSettings, 'sessionId' | 'home'>): string {
-  const sources = ['../page-requests.js', '../page-job.js', '../page.js', '../page-trust.js'].map(
+  const sources = ['../page/frames.js', '../page-requests.js', '../page-job.js', '../page.js', '../page-trust.js'].map(
     (name) => readFileSync(new URL(name, import.meta.url), 'utf8'),
   )
   return `(() => {const HOME = ${JSON.stringify(home)};\n${withPageApi(sessionId, sources.join('\n'))}})()`
+}
+
+/** The pages that RStudio shows in frames, and into which it reaches. */
+const IN_FRAME = /^\/(?:rmd_output|html_preview|chunk_output|session|presentation|help\/preview)\b/
+
+/** Returns whether a request opens a page that needs `frameScript`. */
+export function opensFrame({ url = '', headers }: IncomingMessage): boolean {
+  return IN_FRAME.test(url) && /\btext\/html\b/.test(headers.accept ?? '')
+}
+
+/** Returns the HTML that lets a sandboxed page work with RStudio's page. */
+export function frameScript(): string {
+  return `<script>${readFileSync(new URL('../page/in-frame.js', import.meta.url), 'utf8')}</script>`
 }
 
 /** The path at which page-trust.js gets the folders that wait for the user's trust, and posts a trusted one. */

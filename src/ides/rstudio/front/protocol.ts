@@ -9,6 +9,8 @@ export interface FrontSettings {
   /** The path of the session without a trailing slash: `/s/<id>`. */
   readonly prefix: string
   readonly home: string
+  /** The most space for earlier versions of files. Without it, the front keeps none. */
+  readonly historyMib?: number | undefined
   /** The RStudio Server to use if its file exists. */
   readonly server?: ServerSettings
   /** The folder of the RStudio that Atelier installed. */

@@ -13,7 +13,7 @@ import { serverOptions } from './server-options.ts'
 
 /** Starts an RStudio Server for this session alone, on a private socket. It serves the pages and starts R. */
 export async function startServer(server: ServerSettings, deps: BackendDeps): Promise<Backend> {
-  const { prefix, directory, state, stop, log } = deps
+  const { prefix, directory, state, history, pageParts, stop, log } = deps
   const { username: user } = userInfo()
   // A short name, because it is part of the paths of sockets.
   const data = join(directory, 'r')
@@ -53,8 +53,9 @@ export async function startServer(server: ServerSettings, deps: BackendDeps): Pr
       const socket = await tryConnect(socketPath)
       const refuse = () =>
         response.headersSent ? response.destroy() : response.writeHead(502).end()
-      if (socket === undefined) refuse()
-      else await forward(request, response, { socket, state, stop }).catch(refuse)
+      if (socket === undefined) return void refuse()
+      const target = { socket, socketPath, state, history, pageParts, stop, log }
+      await forward(request, response, target).catch(refuse)
     },
     upgrade: (request, socket, head) => void tunnel(request, socket, head, socketPath),
     ended: new Promise((resolve) => {
