@@ -35,6 +35,7 @@ const JOINED = {
     'user-extensions.js',
     'shared-folders.js',
     'file-changed.js',
+    'page/html-viewer.ts',
     'page/jobs.ts',
     'page/memory.ts',
     'page/paths.ts',

@@ -82,14 +82,24 @@ t.test(
   },
 )
 
-t.test('earlier versions follow a folder, and are found through a link', async (t) => {
+t.test('all versions follow a folder, and are found through a link', async (t) => {
   const { home, store, ids } = scene(t)
   symlinkSync(home.at('work'), home.at('link'))
   t.strictSame(await ids('link/a.ipynb'), ['unsaved-tab1', NEW, OLD])
   await store.follow(home.at('link'), home.at('other-link'))
   t.strictSame(await ids('work/a.ipynb'), ['unsaved-tab1', NEW, OLD], 'a link moves without them')
   await store.follow(home.at('work'), home.at('done'))
-  t.strictSame(await ids('done/a.ipynb'), [NEW, OLD])
+  t.strictSame(await ids('done/a.ipynb'), ['unsaved-tab1', NEW, OLD])
+  t.strictSame(await ids('work/a.ipynb'), [])
+})
+
+t.test('an unsaved version follows its notebook, also if it names it through a link', async (t) => {
+  const { home, store, ids } = scene(t)
+  symlinkSync(home.at('work'), home.at('link'))
+  home.write({ [`${DATA}/unsaved/tab2${home.at('link/b.ipynb')}`]: notebook({}) })
+  await store.follow(home.at('work/b.ipynb'), home.at('c.ipynb'))
+  t.strictSame(await ids('c.ipynb'), ['unsaved-tab2'])
+  t.strictSame(await ids('work/a.ipynb'), ['unsaved-tab1', NEW, OLD])
 })
 
 for (const scope of ['one file', 'all files']) {

@@ -98,6 +98,7 @@ const CALLED_DIFFERENTLY: Readonly<Record<string, readonly Edit[]>> = {
 const INDEPENDENT = [
   'fast_start.postpone_collections',
   'shortcuts.skip_npm',
+  'page_parts.serve_parts',
   'pages.explain_missing_puller',
   'colleagues.answer_pages',
 ]

@@ -96,6 +96,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/server/many-': ['accounts'],
   'long/server/unit': ['systemd'],
   'long/services/tls': ['network'],
+  'long/sessions/signed-out': ['accounts', 'r'],
   'long/sessions/vscode-extensions': ['accounts'],
   'long/setup/': ['systemd', 'network'],
   'long/sign-in/end-of-term': ['accounts'],

@@ -23,6 +23,7 @@ window._JUPYTERLAB.atelier = {
     guardFileChanged(apputils)
     const plugins = [
       routePlugin,
+      htmlViewerScript.plugin,
       menuPlugin(mainmenu, apputils, widgets),
       watchPlugin(application, apputils, widgets),
       userExtensionsPlugin(apputils, notebook, widgets),

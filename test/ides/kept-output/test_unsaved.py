@@ -202,6 +202,12 @@ class WhileEditedCodeRuns(UnsavedScene):
         (self.folder / "link").symlink_to(self.folder)
         self.assertEqual(self.versions("link/a.ipynb"), [RESULT])
 
+    def test_the_version_follows_a_notebook_that_is_renamed_through_a_link(self):
+        self.end()
+        (self.folder / "link").symlink_to(self.folder)
+        self.keeper.files.unsaved.rename(str(self.folder / "link/a.ipynb"), str(self.folder / "link/b.ipynb"))
+        self.assertEqual((self.versions(), self.versions("b.ipynb")), ([], [RESULT]))
+
     def test_the_work_of_an_open_page_is_not_offered(self):
         self.end()
         self.page.ask()

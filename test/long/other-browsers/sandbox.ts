@@ -78,11 +78,10 @@ export async function trySandbox(t: Test, tab: Tab): Promise<void> {
     t.strictSame(await open(`${url}files/lab/report.html`), whole)
     t.strictSame(await open(`${url}files/lab/active.svg`), alone)
     await tab.navigate(`${address}${url}lab/tree/lab/report.html`)
-    await person.waitFor('.jp-HTMLViewer jp-button', 'Trust HTML')
+    await person.waitFor('jp-button', 'Trust HTML')
     await person.value(`addEventListener('message', ({ data }) => data?.leaks && (window.result = data))`)
     await person.value(`[...document.querySelectorAll('jp-button')].find((each) => each.textContent.includes('Trust HTML')).click()`)
-    const { origin, leaks } = await person.until<typeof alone>('window.result')
-    t.strictSame([origin, leaks], ['null', []], 'its viewer, also for trusted HTML')
+    t.strictSame(await person.until('window.result'), whole, 'its viewer, after "Trust HTML"')
   })
 
   await t.test('VS Code', async (t) => {

@@ -12,7 +12,7 @@ import { rstudioUser } from '../rstudio/rstudio-user.ts'
 const MAIN = fileURLToPath(new URL('../../../dist/src/main.js', import.meta.url))
 
 t.test('an open IDE continues after a new sign-in', async (t) => {
-  const { account, atelier, context, user, write, screenshot } = await rstudioUser(t)
+  const { account, atelier, context, user, write } = await rstudioUser(t)
   await write({ 'a.ipynb': notebookText(['x = 41', 'x + 1']), 'a.R': '', 'a.txt': 'first' })
   const untilSaved = (name: string) =>
     until(async () => (await readFile(join(account.home, name), 'utf8')).includes('typed'))
@@ -27,10 +27,8 @@ t.test('an open IDE continues after a new sign-in', async (t) => {
     const headers = { origin: user.address }
     await context.request.post(`${user.address}/api/v1/sign-out`, { headers, data: {} })
   }
-  let offers = 0
   const follow = async (offer: Locator) => {
     await offer.waitFor()
-    await screenshot(offer.page(), `signed-out-${++offers}`)
     const [tab] = await Promise.all([context.waitForEvent('page'), offer.click()])
     await tab.waitForURL(/sign-in/)
     await signIn(tab)
