@@ -14,24 +14,27 @@ t.test('the folder of a page is the one that the IDE serves it from', async (t) 
   }
 })
 
-t.test('a page gets pictures and scripts of its folder and of libraries, and no data', async (t) => {
-  for (const [url, expected] of [
-    ['/files/site/posts/a_files/plot.png?v=1', 'shown 3'],
-    ['/files/site/posts/map.html', 'shown 3'],
-    ['/files/site/posts/a_files/widget.js', 'readable 3'],
-    ['/files/site/site_libs/icons.woff', 'readable 2'],
-    ['/files/site/posts/data.csv', undefined],
-    ['/files/site/posts/data.csv?.png', undefined],
-    ['/files/site/posts/data.csv%3F.png', undefined],
-    ['/files/site/posts/a.constructor', undefined],
-    ['/files/site/posts/.config/a.js', undefined],
-    ['/files/site/posts/%252e%252e/plot.png', undefined],
-    ['/files/site/posts-private/plot.png', undefined],
-    ['/files/site/plot.png', undefined],
-    ['/files/other/lib/a.js', undefined],
-    ['/lib/a.js', undefined],
-  ] as const) {
-    const part = findPart('/files/site/posts/', url)
-    t.equal(part && `${part.isReadable ? 'readable' : 'shown'} ${part.depth}`, expected, url)
-  }
-})
+t.test(
+  'a page gets pictures and scripts of its folder and of libraries, and no data',
+  async (t) => {
+    for (const [url, expected] of [
+      ['/files/site/posts/a_files/plot.png?v=1', 'shown 3'],
+      ['/files/site/posts/map.html', 'shown 3'],
+      ['/files/site/posts/a_files/widget.js', 'readable 3'],
+      ['/files/site/site_libs/icons.woff', 'readable 2'],
+      ['/files/site/posts/data.csv', undefined],
+      ['/files/site/posts/data.csv?.png', undefined],
+      ['/files/site/posts/data.csv%3F.png', undefined],
+      ['/files/site/posts/a.constructor', undefined],
+      ['/files/site/posts/.config/a.js', undefined],
+      ['/files/site/posts/%252e%252e/plot.png', undefined],
+      ['/files/site/posts-private/plot.png', undefined],
+      ['/files/site/plot.png', undefined],
+      ['/files/other/lib/a.js', undefined],
+      ['/lib/a.js', undefined],
+    ] as const) {
+      const part = findPart('/files/site/posts/', url)
+      t.equal(part && `${part.isReadable ? 'readable' : 'shown'} ${part.depth}`, expected, url)
+    }
+  },
+)

@@ -8,11 +8,7 @@ import { HOP_HEADER } from '../../nodes/peers/sealed-hops.ts'
 import { ENCODINGS } from '../../ides/static-files/packed.ts'
 import type { SharedFiles } from '../../ides/static-files/shared-files.ts'
 import type { SessionCache } from '../../sessions/session-cache.ts'
-import {
-  redirectResponse,
-  sendResponse,
-  sendError,
-} from '../proxy/error-responses.ts'
+import { redirectResponse, sendResponse, sendError } from '../proxy/error-responses.ts'
 import { isNavigation } from '../proxy/navigation.ts'
 import type { DataPlane } from '../request-guard.ts'
 import {

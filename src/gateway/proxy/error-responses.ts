@@ -21,7 +21,12 @@ const APP_NOT_FOUND =
 const SIGNED_OUT = 'Your sign-in has ended. Sign in again in a new tab, and keep this one open.'
 const OTHER_ADVICE =
   'Wait a moment and try again. If the problem persists, contact your administrator.'
-const PERMANENT: readonly ErrorCode[] = ['SESSION_NOT_FOUND', 'NOT_FOUND', 'NOT_SIGNED_IN', 'LINK_REFUSED']
+const PERMANENT: readonly ErrorCode[] = [
+  'SESSION_NOT_FOUND',
+  'NOT_FOUND',
+  'NOT_SIGNED_IN',
+  'LINK_REFUSED',
+]
 /** The sections of the manual that explain an error. */
 const EXPLAINED: Partial<Record<ErrorCode, string>> = {
   IDE_UNREACHABLE: '/manual/administrators/troubleshooting.html#the-session-does-not-answer',

@@ -25,10 +25,7 @@ import type { PeerTargets, SessionTargets } from './targets.ts'
  * The destination of a URL: a session's IDE, a web app on a port of the session, or a redirect that
  * adds the missing slash after the id or port.
  */
-type Route =
-  | IdeRoute
-  | AppRoute
-  | { readonly kind: 'redirect'; readonly location: string }
+type Route = IdeRoute | AppRoute | { readonly kind: 'redirect'; readonly location: string }
 
 /** A URL of a session's IDE. That of a sandboxed page or of its parts is `/s/<id>/.view/<pass>/…`. */
 interface IdeRoute {

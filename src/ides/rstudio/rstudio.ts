@@ -27,7 +27,7 @@ const frontStatus = z.object({
 
 /** The paths that come from RStudio, R or an installed package. */
 const OWN_PAGES = [
-  /(?:index\.htm|progress|upload|view_pdf|auth-[\w-]+|graphics\/plot_zoom|tutorial\/(?:home|run)\/?)?$/,
+  /(?:index\.htm|progress|upload|auth-[\w-]+|graphics\/plot_zoom|tutorial\/(?:home|run)\/?)?$/,
   /(?:rpc|events|rstudio|js|css|docs|static\/atelier-files|grid_resource|pdf_js|profiler_resource)\//,
   // The pane Help needs access to its page. A package can run code anyway.
   /(?:help\/(?:library|doc)|python)\//,
@@ -40,7 +40,7 @@ export const RSTUDIO_PAGES: IdePages = {
   folders:
     /^\/(?:files|session|rmd_output|html_preview|chunk_output|presentation|profiles|help\/session)\//,
   // Other addresses run R code, such as the preview of a help file.
-  linked: /^\/(?:$|\?|auth-|files\/|session\/|p6?\/)/,
+  linked: /^\/(?:$|\?|auth-|files\/|session\/|help\/(?:library\/[\w.]+\/)?doc\/|p6?\/)/,
 }
 
 /** RStudio behind the front of its session (`front/`), with or without RStudio Server. The proxy removes the prefix. */

@@ -113,7 +113,9 @@ t.test('a link in a sandboxed page cannot make RStudio run code', async (t) => {
   const { get } = await scene(t)
   const link = { ...TAB, 'sec-fetch-site': 'cross-site' }
   t.equal((await get('/s/a/help/preview?file=a.Rd', link)).status, 403)
-  t.equal((await get('/s/a/', link)).status, 200)
+  t.equal((await get('/s/a/help/library/stats/Example/lm', link)).status, 403)
+  for (const path of ['/s/a/', '/s/a/help/library/grid/doc/frame.pdf'])
+    t.equal((await get(path, link)).status, 200, path)
 })
 
 t.test('an open page learns that its sign-in has ended, whichever session it names', async (t) => {

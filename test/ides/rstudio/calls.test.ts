@@ -1,5 +1,13 @@
 import { execFileSync } from 'node:child_process'
-import { chmodSync, readdirSync, readFileSync, statSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { VersionStore } from '../../../src/files/versions/store.ts'
@@ -21,7 +29,11 @@ const PLAIN = {
 const withHistory = (home: string) => ({ history: new History({ home, maxBytes: 2 ** 20 }) })
 
 /** Saves `TEXT` with an R that writes these bytes. Returns the error that the page gets. */
-async function save(home: string, written: string | Buffer, more: Partial<Call> = {}): Promise<string | undefined> {
+async function save(
+  home: string,
+  written: string | Buffer,
+  more: Partial<Call> = {},
+): Promise<string | undefined> {
   const send = async () => {
     writeFileSync(join(home, 'a.R'), written)
     return true
@@ -77,20 +89,23 @@ t.test('R gets no save of a file that has changed since its editor read it', asy
   }
 })
 
-t.test('a save keeps what it replaces as a private version, unless that is turned off', async (t) => {
-  const home = t.testdir({ 'a.R': 'old' })
-  const store = new VersionStore({ home })
-  await save(home, TEXT, withHistory(home))
-  await save(home, TEXT, withHistory(home))
-  writeFileSync(store.offMark, '')
-  writeFileSync(join(home, 'a.R'), 'other')
-  await save(home, TEXT, withHistory(home))
-  const versions = await store.list(join(home, 'a.R'))
-  t.strictSame(
-    versions.map(({ path }) => [readFileSync(path, 'utf8'), statSync(path).mode & 0o777]),
-    [['old', 0o600]],
-  )
-})
+t.test(
+  'a save keeps what it replaces as a private version, unless that is turned off',
+  async (t) => {
+    const home = t.testdir({ 'a.R': 'old' })
+    const store = new VersionStore({ home })
+    await save(home, TEXT, withHistory(home))
+    await save(home, TEXT, withHistory(home))
+    writeFileSync(store.offMark, '')
+    writeFileSync(join(home, 'a.R'), 'other')
+    await save(home, TEXT, withHistory(home))
+    const versions = await store.list(join(home, 'a.R'))
+    t.strictSame(
+      versions.map(({ path }) => [readFileSync(path, 'utf8'), statSync(path).mode & 0o777]),
+      [['old', 0o600]],
+    )
+  },
+)
 
 t.test('earlier versions make room for a save', needs('mounts'), async (t) => {
   const home = t.testdir()

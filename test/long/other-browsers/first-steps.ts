@@ -129,21 +129,18 @@ export async function takeFirstSteps({ person, address, study, step }: Visit): P
     t.match(await person.value('location.pathname'), /^\/jobs\/\w+$/)
   })
 
-  await step(
-    'a report in its own tab has no origin, and shows its pictures',
-    async (t) => {
-      await person.waitFor('a', 'Open thesis')
-      const session = await person.value<string>(
-        `document.querySelector('[aria-label="Open thesis"]').href`,
-      )
-      await person.driver.navigate(session.replace(/(\/s\/\w+).*/, '$1/files/study/report.html'))
-      await person.until(`document.readyState === 'complete'`)
-      t.strictSame(
-        await person.value('[origin, ...[...document.images].map((each) => each.naturalWidth)]'),
-        ['null', 9, 9],
-      )
-    },
-  )
+  await step('a report in its own tab has no origin, and shows its pictures', async (t) => {
+    await person.waitFor('a', 'Open thesis')
+    const session = await person.value<string>(
+      `document.querySelector('[aria-label="Open thesis"]').href`,
+    )
+    await person.driver.navigate(session.replace(/(\/s\/\w+).*/, '$1/files/study/report.html'))
+    await person.until(`document.readyState === 'complete'`)
+    t.strictSame(
+      await person.value('[origin, ...[...document.images].map((each) => each.naturalWidth)]'),
+      ['null', 9, 9],
+    )
+  })
 
   await step('the session stops, and offers to start again', async (t) => {
     await person.click('button', 'Stop thesis')

@@ -79,14 +79,19 @@ export async function trySandbox(t: Test, tab: Tab): Promise<void> {
     t.strictSame(await open(`${url}files/lab/active.svg`), alone)
     await tab.navigate(`${address}${url}lab/tree/lab/report.html`)
     await person.waitFor('jp-button', 'Trust HTML')
-    await person.value(`addEventListener('message', ({ data }) => data?.leaks && (window.result = data))`)
-    await person.value(`[...document.querySelectorAll('jp-button')].find((each) => each.textContent.includes('Trust HTML')).click()`)
+    await person.value(
+      `addEventListener('message', ({ data }) => data?.leaks && (window.result = data))`,
+    )
+    await person.value(
+      `[...document.querySelectorAll('jp-button')].find((each) => each.textContent.includes('Trust HTML')).click()`,
+    )
     t.strictSame(await person.until('window.result'), whole, 'its viewer, after "Trust HTML"')
   })
 
   await t.test('VS Code', async (t) => {
     const { url } = await user.start('vscode')
-    for (const file of ['report.html', 'active.svg'])
-      t.strictSame(await open(`${url}vscode-remote-resource?path=${home}/lab/${file}`), alone)
+    // VS Code's own policy allows no scripts there.
+    await tab.navigate(`${address}${url}vscode-remote-resource?path=${home}/lab/report.html`)
+    t.strictSame(await person.value('[origin, document.body.innerText.trim()]'), ['null', 'Report'])
   })
 }

@@ -6,7 +6,10 @@ const PAGE = '<h1>Report</h1><script src="parts/show.js"></script>'
 
 t.test("RStudio's frames show users' pages without an origin", async (t) => {
   const { context, start, write } = await rstudioUser(t)
-  await write({ 'lab/report.html': PAGE, 'lab/parts/show.js': 'document.write(`origin ${origin}`)' })
+  await write({
+    'lab/report.html': PAGE,
+    'lab/parts/show.js': 'document.write(`origin ${origin}`)',
+  })
   const { rstudio, page } = await start()
 
   await t.test('the Viewer, which RStudio can still measure', async (t) => {

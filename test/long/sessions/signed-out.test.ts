@@ -77,7 +77,10 @@ t.test('an open IDE continues after a new sign-in', async (t) => {
     await page.goto(user.address + url)
     await page.getByRole('treeitem', { name: 'a.txt' }).click()
     await page.locator('.view-line').getByText('first').click()
-    await page.getByRole('button', { name: /Atelier/ }).first().waitFor()
+    await page
+      .getByRole('button', { name: /Atelier/ })
+      .first()
+      .waitFor()
     await page.keyboard.type('typed')
     await signOut()
     await page.keyboard.press('Control+s')

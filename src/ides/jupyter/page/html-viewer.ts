@@ -57,6 +57,8 @@ function intercept<K extends keyof Frame>(
   const prototype = Object.getPrototypeOf(frame) as Frame
   Object.defineProperty(frame, key, {
     get: () => Reflect.get(prototype, key, frame),
-    set: (value: Frame[K]) => void Reflect.set(prototype, key, change(value), frame),
+    set(value: Frame[K]) {
+      Reflect.set(prototype, key, change(value), frame)
+    },
   })
 }

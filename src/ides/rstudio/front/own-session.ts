@@ -119,19 +119,28 @@ export async function ownSession(build: string, deps: BackendDeps): Promise<Back
         return stop.aborted ? respondWithRetry(response) : refuse(request, response)
       const end = exited
       const headers = { 'x-rstudiouseridentity': username }
-      const target = { socket, socketPath, headers, body, state, history, pageParts, prefix, stop, log }
-      await forward(request, response, target).catch(
-        async () => {
-          // An R that restarts drops the calls that wait for it, such as input that follows at once.
-          const isDropped =
-            pathOf(request).startsWith('/rpc/') &&
-            !response.headersSent &&
-            !ENDS_R.test(pathOf(request)) &&
-            (await Promise.race([end, delay(EXIT_MS)])) === RESTART
-          if (isDropped) respondWithRetry(response)
-          else refuse(request, response)
-        },
-      )
+      const target = {
+        socket,
+        socketPath,
+        headers,
+        body,
+        state,
+        history,
+        pageParts,
+        prefix,
+        stop,
+        log,
+      }
+      await forward(request, response, target).catch(async () => {
+        // An R that restarts drops the calls that wait for it, such as input that follows at once.
+        const isDropped =
+          pathOf(request).startsWith('/rpc/') &&
+          !response.headersSent &&
+          !ENDS_R.test(pathOf(request)) &&
+          (await Promise.race([end, delay(EXIT_MS)])) === RESTART
+        if (isDropped) respondWithRetry(response)
+        else refuse(request, response)
+      })
     },
     // This rsession has no WebSockets below its own path.
     upgrade: (_, socket) => void socket.end('HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n'),

@@ -16,9 +16,13 @@ export function withScript(html: string): string {
 
 /** Returns Atelier's script for the pages of a session. */
 export function pageScript({ sessionId, home }: Pick<FrontSettings, 'sessionId' | 'home'>): string {
-  const sources = ['../page/frames.js', '../page-requests.js', '../page-job.js', '../page.js', '../page-trust.js'].map(
-    (name) => readFileSync(new URL(name, import.meta.url), 'utf8'),
-  )
+  const sources = [
+    '../page/frames.js',
+    '../page-requests.js',
+    '../page-job.js',
+    '../page.js',
+    '../page-trust.js',
+  ].map((name) => readFileSync(new URL(name, import.meta.url), 'utf8'))
   return `(() => {const HOME = ${JSON.stringify(home)};\n${withPageApi(sessionId, sources.join('\n'))}})()`
 }
 

@@ -45,7 +45,7 @@ class StandIn {
     for (const element of [body, documentElement]) {
       Object.defineProperties(element, {
         offsetHeight: { get: () => this.#measure() },
-        scrollTop: { get: () => this.pageYOffset, set: (top: number) => this.scrollTo(0, top) },
+        scrollTop: { get: () => this.pageYOffset, set: this.scrollTo.bind(this, 0) },
       })
     }
     new MutationObserver(() => this.#sendStyle()).observe(body, { attributeFilter: ['style'] })
