@@ -35,9 +35,11 @@ const JOINED = {
     'user-extensions.js',
     'shared-folders.js',
     'file-changed.js',
+    'page/html-viewer.ts',
     'page/jobs.ts',
     'page/memory.ts',
     'page/paths.ts',
+    'page/sign-in.ts',
     'page/versions.ts',
     'jupyter-extension.js',
   ],
@@ -70,7 +72,7 @@ function runtimeFiles(sources) {
   const read = (path) => {
     const text = readFileSync(join(sources, path), 'utf8')
     if (!path.endsWith('.ts')) return text
-    const globalName = `${basename(path, '.ts')}Script`
+    const globalName = `${basename(path, '.ts').replaceAll(/-(.)/g, (_, first) => first.toUpperCase())}Script`
     return transformSync(text, { loader: 'ts', format: 'iife', globalName }).code
   }
   // Without this file, Node would take the type of the scripts from a folder above, such as /tmp.

@@ -101,6 +101,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/server/unit': ['systemd'],
   'long/services/tls': ['network'],
   'long/sessions/background-programs': ['ssh'],
+  'long/sessions/signed-out': ['accounts', 'r'],
   'long/sessions/vscode-extensions': ['accounts'],
   'long/setup/': ['systemd', 'network'],
   'long/sign-in/end-of-term': ['accounts'],
