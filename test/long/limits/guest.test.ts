@@ -6,7 +6,7 @@ import type { ApiUser } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { until } from '../../fixtures/until.ts'
 import { bootAsGuest, loadModule } from './guest.ts'
-import { debian13, runScript, startScript, UNIT } from './server.ts'
+import { debian13, runScript, startScript } from './server.ts'
 
 const MAIN = fileURLToPath(new URL('../../../dist/src/main.js', import.meta.url))
 const PACK = join(import.meta.dirname, '../../fixtures/images/pack-programs.sh')
