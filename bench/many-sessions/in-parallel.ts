@@ -1,4 +1,4 @@
-import { Semaphore } from '../../src/launcher/service/semaphore.ts'
+import { Semaphore } from '../../src/system/semaphore.ts'
 
 /** Does the work for all items, for at most `atOnce` of them at the same time. */
 export async function inParallel<T>(

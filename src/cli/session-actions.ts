@@ -14,7 +14,7 @@ import type { CliContext } from './context.ts'
 import type { JsonOption } from './describe.ts'
 import { CommandFailure } from './failure.ts'
 import { absolutePath, clusterText, factLines, maintenanceText, mib } from './jobs/job-texts.ts'
-import { formatLeft } from './options/times.ts'
+import { formatShortLeft } from '../system/formats/format-duration.ts'
 import { OwnSessions, type OwnSession } from './client/own-sessions.ts'
 import { print, textTable } from './print.ts'
 import { toResourceFields, type ResourceFlags } from './options/resource-flags.ts'
@@ -109,7 +109,7 @@ function stopsIn({ stopsAt, endsAt, maintenance }: OwnSession): string {
   const times = [stopsAt, endsAt, maintenance?.at].flatMap((time) =>
     time == null ? [] : Date.parse(time),
   )
-  return times.length === 0 ? '' : formatLeft(Math.min(...times) - Date.now())
+  return times.length === 0 ? '' : formatShortLeft(Math.min(...times) - Date.now())
 }
 
 export async function startSession(

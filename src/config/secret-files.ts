@@ -2,7 +2,7 @@ import { readFileSync, statSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
 import { systemCode } from '../errors.ts'
 import { closedToNode, closeToOthers, letNodeRead } from '../system/files/secret-access.ts'
-import { decodeText } from './decode-text.ts'
+import { requireUtf8 } from './require-utf8.ts'
 import type { TomlPath } from './diagnostics/key-lines.ts'
 import { configKeys } from './keys.ts'
 import { isTable, type Table } from './settings.ts'
@@ -68,7 +68,7 @@ export function readSecret(file: unknown, nodeUser: string): { secret: string } 
         says: `names ${file}, which every user of this server can read; fix this with: ${closeToOthers(file, nodeUser)}`,
       }
     }
-    const text = decodeText(readFileSync(file))
+    const text = requireUtf8(readFileSync(file))
     if (typeof text !== 'string') {
       return { says: `names ${file}, which ${text.says} (line ${text.line})` }
     }

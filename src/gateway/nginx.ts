@@ -1,9 +1,10 @@
-import { mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { ignoring } from '../errors.ts'
 import { nodeHint } from '../system/node-hint.ts'
+import { replaceFile } from '../system/files/replace-file.ts'
 
 const HEAD = `# The nodes of the cluster, for /etc/nginx/conf.d/. "atelier nginx upstreams --watch" updates this file automatically.
 # Each node is listed twice. nginx avoids a failed node for a while. If all nodes have failed, the backup entries make
@@ -92,7 +93,7 @@ export class Upstreams {
     if (text === this.#loaded) return false
     if (text !== (await this.#read())) {
       await this.#deps.nginx.check(text)
-      await this.#write(text)
+      replaceFile(this.#deps.file, text, { mode: 0o644, flush: true })
     }
     await this.#deps.nginx.reload()
     this.#loaded = text
@@ -101,18 +102,6 @@ export class Upstreams {
 
   async #read(): Promise<string | undefined> {
     return readFile(this.#deps.file, 'utf8').catch(ignoring('ENOENT'))
-  }
-
-  async #write(text: string): Promise<void> {
-    // nginx reads only *.conf, so it ignores the temporary file.
-    const fresh = `${this.#deps.file}.new`
-    try {
-      await writeFile(fresh, text, { mode: 0o644, flush: true })
-      await rename(fresh, this.#deps.file)
-    } catch (error) {
-      await rm(fresh, { force: true })
-      throw error
-    }
   }
 }
 

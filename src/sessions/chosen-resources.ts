@@ -1,5 +1,5 @@
 import { AtelierError } from '../errors.ts'
-import { durationWords } from '../system/formats/duration-words.ts'
+import { durationWords } from '../system/formats/format-duration.ts'
 import type { ResourceOptions } from './resource-options.ts'
 import type { UserLimits } from './limits.ts'
 import type { SessionLimits } from './session.ts'

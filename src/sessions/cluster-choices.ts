@@ -3,7 +3,7 @@ import { GPU_LIMIT } from '../launcher/service/job.ts'
 import type { GpuSupply } from './gpu-pool.ts'
 import type { ResourceOptions } from './resource-options.ts'
 import { mayChooseFreely, mayUseImage, type Profile } from './chosen-resources.ts'
-import { durationWords } from '../system/formats/duration-words.ts'
+import { durationWords } from '../system/formats/format-duration.ts'
 import { formatCount } from '../system/formats/format-count.ts'
 import type { UserLimits } from './limits.ts'
 

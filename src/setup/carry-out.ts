@@ -1,4 +1,4 @@
-import { chmod, chown, mkdir, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { execa } from 'execa'
 import { errorMessage } from '../errors.ts'
@@ -8,6 +8,7 @@ import type { PlannedStep } from './plan.ts'
 import { hash, type SetupRecord } from './record.ts'
 import type { Server } from './server.ts'
 import type { RunAction, WriteAction } from './step.ts'
+import { replaceFile } from '../system/files/replace-file.ts'
 
 const MODES = { all: 0o644, node: 0o640, root: 0o600 } as const
 
@@ -38,7 +39,7 @@ export async function carryOut(
 ): Promise<void> {
   const record = structuredClone(start)
   const save = () =>
-    replaceFile(deps.recordFile, `${JSON.stringify(record, undefined, 2)}\n`, { mode: MODES.root })
+    putFile(deps.recordFile, `${JSON.stringify(record, undefined, 2)}\n`, { mode: MODES.root })
   for (const { name, inputs } of steps) {
     const earlier = record.steps[name]
     const isBegun = earlier?.inputs === inputs && earlier.isBegun
@@ -111,25 +112,16 @@ async function writeContent(
   { server, print }: CarryOutDeps,
 ): Promise<void> {
   const gid = readers === 'node' ? server.group(NODE_ACCOUNT)?.gid : undefined
-  await replaceFile(path, content, { mode: MODES[readers], gid })
+  await putFile(path, content, { mode: MODES[readers], gid })
   print(`Wrote ${path}`)
 }
 
 /** The file appears whole, and only with its final permissions. */
-async function replaceFile(
+async function putFile(
   path: string,
   content: string | Buffer,
   { mode, gid }: { readonly mode: number; readonly gid?: number | undefined },
 ): Promise<void> {
-  const draft = `${path}.setup-new`
   await mkdir(dirname(path), { recursive: true })
-  await rm(draft, { force: true })
-  try {
-    await writeFile(draft, content, { mode: MODES.root, flag: 'wx', flush: true })
-    if (gid !== undefined) await chown(draft, -1, gid)
-    await chmod(draft, mode)
-    await rename(draft, path)
-  } finally {
-    await rm(draft, { force: true })
-  }
+  replaceFile(path, content, { mode, owner: { uid: -1, gid: gid ?? -1 }, flush: true })
 }

@@ -1,8 +1,9 @@
-import { chmod, chown, copyFile, mkdir, readFile, rename, stat, writeFile } from 'node:fs/promises'
+import { mkdir, readFile, stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { findAccount } from '../system/accounts/accounts.ts'
 import { dataPaths, type Config } from '../config.ts'
 import { ignoring } from '../errors.ts'
+import { replaceFile } from '../system/files/replace-file.ts'
 
 /** Returns the content of the cluster key's file, or undefined if it does not exist. */
 export async function readKeyText(config: Config): Promise<string | undefined> {
@@ -18,19 +19,15 @@ export async function replaceKey(config: Config, key: string, root: boolean): Pr
   const present = await readKeyText(config)
   if (present === key) return
   await mkdir(dirname(file), { recursive: true })
-  await writeFile(`${file}.new`, key, { mode: 0o600, flush: true })
   if (present !== undefined) {
     const { mode, uid, gid } = await stat(file)
-    await copyFile(file, `${file}.before-restore`)
-    if (root) for (const each of ['new', 'before-restore']) await chown(`${file}.${each}`, uid, gid)
-    await chmod(`${file}.new`, mode & 0o777)
-  } else if (root && config.database.url !== undefined) {
-    // With the built-in database, root starts the node and reads the key for it.
-    const node = await findAccount(config.node.user)
-    if (node !== undefined) {
-      await chown(`${file}.new`, 0, node.gid)
-      await chmod(`${file}.new`, 0o640)
-    }
+    const access = { mode, owner: root ? { uid, gid } : undefined, flush: true }
+    replaceFile(`${file}.before-restore`, present, access)
+    return replaceFile(file, key, access)
   }
-  await rename(`${file}.new`, file)
+  // With the built-in database, root starts the node and reads the key for it.
+  const isSeparate = root && config.database.url !== undefined
+  const node = isSeparate ? await findAccount(config.node.user) : undefined
+  const access = node && { mode: 0o640, owner: { uid: 0, gid: node.gid } }
+  replaceFile(file, key, { ...access, flush: true })
 }

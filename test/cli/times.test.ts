@@ -1,5 +1,6 @@
 import t from 'tap'
-import { formatLeft, parseDuration, parseMoment } from '../../src/cli/options/times.ts'
+import { parseDuration, parseMoment } from '../../src/cli/options/times.ts'
+import { formatShortLeft } from '../../src/system/formats/format-duration.ts'
 
 const NOW = new Date(2026, 10, 23, 15, 30)
 
@@ -33,6 +34,6 @@ t.test('rounds the remaining time down', async (t) => {
     [47 * 60, '47h'],
     [72 * 60 - 1, '2d'],
   ] as const) {
-    t.equal(formatLeft(minutes * 60_000), text)
+    t.equal(formatShortLeft(minutes * 60_000), text)
   }
 })

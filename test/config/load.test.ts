@@ -123,59 +123,15 @@ t.test('reports an unreadable file together with the other mistakes', (t) => {
   t.end()
 })
 
-t.test('shows how to correct a line with a common mistake', (t) => {
-  const cases: [line: string, says: string][] = [
-    ['[limits.jürgen]', 'quotes around the name; write it as: [limits."jürgen"]'],
-    ['[limits.*]', 'quotes around the name; write it as: [limits."*"]'],
-    ['[limits.@staff] # all', 'quotes around the name; write it as: [limits."@staff"]'],
-    ['[limits.@data science]', 'quotes around the name; write it as: [limits."@data science"]'],
-    ['[server]\r\nport: 8080', '"=" after the key; write it as: port = 8080'],
-    ['[server]\nport 8080', '"=" after the key; write it as: port = 8080'],
-    ['server.port: 8080', '"=" after the key; write it as: server.port = 8080'],
-    ['[server]\nhost = 0.0.0.0 # all', 'quotes around text; write it as: host = "0.0.0.0"'],
-    [
-      '[server]\nhost: 0.0.0.0',
-      '"=" after the key and quotes around text; write it as: host = "0.0.0.0"',
-    ],
-    ['[server]\nhost = “::”', 'straight quotes; write it as: host = "::"'],
-    ['[profiles.a]\ntitle = „Jo’s“', 'straight quotes; write it as: title = "Jo’s"'],
-    ['[server]\nport\u00a0= 80', 'ordinary spaces; write it as: port = 80'],
-    [
-      '[sessions]\nstop_idle_after_seconds = 8h',
-      'a number of seconds; write it as: stop_idle_after_seconds = 28800',
-    ],
-    [
-      '[sessions]\nstop_idle_after_seconds = 28 800',
-      'a number without separators; write it as: stop_idle_after_seconds = 28800',
-    ],
-    ['[profiles.a]\nmemory_mib = 8GB', 'a number of MiB; write it as: memory_mib = 8192'],
-    ['[profiles.a]\ncpus = 1,5', 'a decimal point; write it as: cpus = 1.5'],
-    ['[launcher]\numask = 0027', 'quotes around text; write it as: umask = "0027"'],
-    ['[cluster]\nenabled = True', 'true or false in lower case; write it as: enabled = true'],
-    ['[cluster]\nenabled = no', 'true or false in lower case; write it as: enabled = false'],
-    ['limits.*.sessions = 3', 'quotes around the name; write it as: limits."*".sessions = 3'],
-    [
-      '[limits]\n@a.b.jobs: 3',
-      'quotes around the name and "=" after the key; write it as: "@a.b".jobs = 3',
-    ],
-    ['[limits]\n* = { jobs = 3 }', 'quotes around the name; write it as: "*" = …'],
-    ['; old', 'a "#" if it is a comment'],
-    ['[server', 'brackets around the name of the table; write it as: [server]'],
-    ['server: # port', 'brackets around the name of the table; write it as: [server]'],
-    ['[profiles.a', 'brackets around the name of the table; write it as: [profiles.a]'],
-    ['[server]\nport = 80;', 'no ";" at the end; write it as: port = 80'],
-    ['[node]\nname = "a", # b', 'no "," at the end; write it as: name = "a"'],
-    ['[server]\nport == 80', 'a single "="; write it as: port = 80'],
-    ...['10.0.0.1 ::1', '[10.0.0.1, "::1"]', "['10.0.0.1' '::1']"].map((list): [string, string] => [
-      `[server]\ntrusted_proxies = ${list}`,
-      'a list in brackets, with quotes around each element; write it as: trusted_proxies = ["10.0.0.1", "::1"]',
-    ]),
-  ]
-  for (const [text, says] of cases) {
-    const file = fileWith(t, `${text}\n`)
-    const line = text.split('\n').length
-    t.strictSame(problemsOf(file, []), [`${file}, line ${line}: this line needs ${says}`], text)
+t.test('names the line that is not TOML, and what its key needs', (t) => {
+  for (const line of ['port = 80;', 'port =', 'port = eighty']) {
+    t.match(
+      problemsOf(fileWith(t, `[server]\n${line}\n`), []),
+      strictly([/line 2: Invalid TOML .*; server\.port must be a whole number from 0 to 65535$/]),
+      line,
+    )
   }
+  t.match(problemsOf(fileWith(t, '# all\n[limits.*]\n'), []), strictly([/line 2: Invalid TOML /]))
   t.end()
 })
 
@@ -209,20 +165,13 @@ t.test('names the first line of a table or key that is repeated', (t) => {
   t.end()
 })
 
-t.test('reports a missing value, a crowded line and a missing name', (t) => {
-  const file = fileWith(
-    t,
-    '[server] port = 80\nhost =\nport = # 80\n<<<<<<< mine\n[limits]\nsessions = 3\n[profiles]\ncpus = 1\n',
-  )
+t.test('reports a key that lacks the name of its table', (t) => {
+  const file = fileWith(t, '[limits]\nsessions = 3\n[profiles]\ncpus = 1\n')
   t.strictSame(
     problemsOf(file, []).map((problem) => problem.slice(file.length + 2)),
     [
-      'line 1: [server] needs a line of its own, above its keys',
-      'line 2: server.host: has no value; it must be a string in quotes that is not empty',
-      'line 3: server.port: has no value; it must be a whole number from 0 to 65535',
-      'line 4: this line marks a conflict between two versions of the file; choose one version',
-      'line 6: limits.sessions: belongs in a table with a name; write it below [limits."*"]',
-      'line 8: profiles.cpus: belongs in a table with a name; write it below [profiles.large]',
+      'line 2: limits.sessions: belongs in a table with a name; write it below [limits."*"]',
+      'line 4: profiles.cpus: belongs in a table with a name; write it below [profiles.large]',
     ],
   )
   t.end()
@@ -248,32 +197,7 @@ t.test('rejects a database URL whose password needs codes', (t) => {
   t.end()
 })
 
-t.test('reports Markdown code fences that were copied into the file', (t) => {
-  const file = fileWith(t, '```toml\n[server]\nport = 80\n```\n')
-  const says = 'this line marks code in Markdown; remove it'
-  t.strictSame(problemsOf(file, []), [`${file}, line 1: ${says}`, `${file}, line 4: ${says}`])
-  t.end()
-})
-
-t.test('reports mistakes after a line that is not valid TOML', (t) => {
-  const file = fileWith(
-    t,
-    '[server]\nhost = 0.0.0.0\nport = eighty\n[log]\nlevel = info\nlevl = 3\n[node]\nname = "a\n',
-  )
-  t.match(
-    problemsOf(file, []),
-    strictly([
-      /line 2: this line needs quotes around text; write it as: host = "0\.0\.0\.0"$/,
-      /line 3: server\.port: is eighty; it must be a whole number from 0 to 65535$/,
-      /line 5: this line needs quotes around text; write it as: level = "info"$/,
-      /line 6: log\.levl: unknown key; did you mean log\.level\?$/,
-      /line 8: node\.name: is "a; it must be a string in quotes of 1 to 63 characters$/,
-    ]),
-  )
-  t.end()
-})
-
-t.test('a corrected line never contains a secret', (t) => {
+t.test('the report of an invalid line never contains a secret', (t) => {
   const hidden = 'hunter2-hunter2-hunter2'
   const lines = [
     `[database]\nurl = postgres://u:${hidden}@h/d`,
@@ -289,8 +213,6 @@ t.test('a corrected line never contains a secret', (t) => {
     t.match(problems, /line \d: /, text)
     t.notMatch(problems, hidden, text)
   }
-  const file = fileWith(t, '[database]\nurl_file = /etc/atelier/url\n')
-  t.match(problemsOf(file, [])[0], /write it as: url_file = "\/etc\/atelier\/url"$/)
   t.end()
 })
 

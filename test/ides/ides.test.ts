@@ -64,7 +64,7 @@ t.test(
     const ides = new Ides({ directory, path: '', log: silent })
     const file = join(directory, 'vscode.state.json')
     const states = async () => (await ides.list()).map((status) => status.state)
-    await writeInstallState(file, state({ time: new Date().toISOString() }))
+    writeInstallState(file, state({ time: new Date().toISOString() }))
     t.strictSame(await states(), ['missing', 'missing', 'installing', 'missing'])
     await t.rejects(
       ides.get('vscode').command({ sessionId: 'i', prefix: '', home: '/', secret: '' }),
@@ -73,7 +73,7 @@ t.test(
         message: 'VS Code is still being installed (40 %). Try again shortly.',
       },
     )
-    await writeInstallState(file, state({}))
+    writeInstallState(file, state({}))
     t.strictSame(await states(), ['missing', 'missing', 'failed', 'missing'])
   },
 )

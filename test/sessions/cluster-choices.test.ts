@@ -1,7 +1,7 @@
 import t from 'tap'
 import { clusterOffers } from '../../src/launcher/cluster-offers.ts'
 import type { ResourceOptions } from '../../src/sessions/resource-options.ts'
-import { durationWords } from '../../src/system/formats/duration-words.ts'
+import { durationWords } from '../../src/system/formats/format-duration.ts'
 import {
   clusterChoice,
   type DescribedCluster,

@@ -1,7 +1,8 @@
 import t from 'tap'
 import { Activity } from '../../src/sessions/idle/activity.ts'
 import { IdleWatch } from '../../src/sessions/idle/idle-watch.ts'
-import { formatDuration, stopSentence } from '../../src/sessions/idle/idle-sessions.ts'
+import { stopSentence } from '../../src/sessions/idle/idle-sessions.ts'
+import { formatDuration } from '../../src/system/formats/format-duration.ts'
 import { session } from '../fixtures/sessions/session.ts'
 
 const MINUTE = 60_000

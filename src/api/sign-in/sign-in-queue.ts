@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { nanoid } from 'nanoid'
 import { AtelierError } from '../../errors.ts'
-import { Semaphore } from '../../launcher/service/semaphore.ts'
+import { Semaphore } from '../../system/semaphore.ts'
 
 /** More at once would not finish sooner, because each starts a dozen programs. They would only run into timeouts. */
 const SIGN_INS_AT_ONCE = 4

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto'
-import { rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Account, AccountSource } from '../../system/accounts/accounts.ts'
 import { groupField } from '../../system/accounts/group-field.ts'
+import { replaceFile } from '../../system/files/replace-file.ts'
 
 /** The ids of groups that have none: a range that no directory service uses. */
 const FIRST_GROUP_ID = 2 ** 30
@@ -19,7 +19,6 @@ interface PublishedUser {
 export class PublishedAccounts {
   readonly #directory: string
   readonly #users = new Map<string, PublishedUser>()
-  #writing: Promise<void> = Promise.resolve()
 
   constructor({ directory }: { readonly directory: string }) {
     this.#directory = directory
@@ -31,30 +30,23 @@ export class PublishedAccounts {
       ...source,
       find: async (name) => {
         const account = await source.find(name)
-        if (account !== undefined) await this.#add(account, (await source.groupsOf(name)) ?? [])
+        if (account !== undefined) this.#add(account, (await source.groupsOf(name)) ?? [])
         return account
       },
     }
   }
 
-  async #add(account: Account, groups: readonly string[]): Promise<void> {
+  #add(account: Account, groups: readonly string[]): void {
     const user = { account, groups }
-    const known = this.#users.get(account.name)
-    if (JSON.stringify(known) !== JSON.stringify(user)) {
-      this.#users.set(account.name, user)
-      // One after the other, so that the last one has all users. A failure must not keep the next one from writing.
-      this.#writing = this.#writing.catch(() => undefined).then(() => this.#write())
-    }
-    await this.#writing
-  }
-
-  async #write(): Promise<void> {
-    const { passwd, group } = accountLines([...this.#users.values()])
+    if (JSON.stringify(this.#users.get(account.name)) === JSON.stringify(user)) return
+    const { passwd, group } = accountLines([
+      ...new Map(this.#users).set(account.name, user).values(),
+    ])
     for (const [name, lines] of Object.entries({ group, passwd })) {
-      const file = join(this.#directory, name)
-      await writeFile(`${file}.new`, lines.map((line) => `${line}\n`).join(''), { mode: 0o644 })
-      await rename(`${file}.new`, file)
+      const text = lines.map((line) => `${line}\n`).join('')
+      replaceFile(join(this.#directory, name), text, { mode: 0o644 })
     }
+    this.#users.set(account.name, user)
   }
 }
 

@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads'
 import { AtelierError } from '../../errors.ts'
-import { Semaphore } from '../../launcher/service/semaphore.ts'
+import { Semaphore } from '../../system/semaphore.ts'
 import { Misconfigured } from '../openid/failures.ts'
 import { UnknownSignature, type verifyResponse } from './response.ts'
 import type { XmlElement } from './xml.ts'

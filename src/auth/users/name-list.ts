@@ -1,6 +1,7 @@
 import Papa from 'papaparse'
 import { formatCount } from '../../system/formats/format-count.ts'
 import { LINUX_NAME, linuxName } from '../../system/accounts/linux-name.ts'
+import { decodeText } from '../../system/formats/decode-text.ts'
 
 /** The largest list of users, in bytes. */
 export const LIST_BYTES = 2 * 1024 * 1024
@@ -165,11 +166,10 @@ function domainOf(address: string): string {
 
 function textOf(file: Uint8Array): string {
   if (file.length > LIST_BYTES) throw new Error('The list is larger than 2 MiB.')
-  const text = decoded(file)
-    .replaceAll(/\r\n?/g, '\n')
-    .replace(/^sep=.\n/, '\n')
-  if (text.includes('\0')) throw new Error('The list is not text. Save a spreadsheet as CSV.')
-  return text
+  const { text } = decodeText({ bytes: file, isWhole: true })
+  if (text.includes('\0'))
+    throw new Error('The list is not text. Save a spreadsheet as CSV, and text as UTF-8.')
+  return text.replaceAll(/\r\n?/g, '\n').replace(/^sep=.\n/, '\n')
 }
 
 /** Empties the lines above the header, such as the name of a course. It keeps them if one could be a row of the list. */
@@ -214,15 +214,4 @@ function rowsOf(text: string): readonly (readonly string[])[] {
   throw new Error(
     `The row that begins with "${odd[0]?.slice(0, 40)}" has fewer or more columns than the first, or spans several lines. Correct it.`,
   )
-}
-
-/** Spreadsheets save text as UTF-8, UTF-16 or Windows-1252. */
-function decoded(file: Uint8Array): string {
-  const [first, second] = file
-  if (first === 0xff || (first !== 0 && second === 0)) {
-    return new TextDecoder('utf-16le').decode(file)
-  }
-  if (first === 0xfe || first === 0) return new TextDecoder('utf-16be').decode(file)
-  const text = new TextDecoder().decode(file)
-  return text.includes('\ufffd') ? new TextDecoder('windows-1252').decode(file) : text
 }

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util'
 import { z } from 'zod'
 import { HINT_MARK, WAIT_MARK } from '../../ides/apps/front/protocol.ts'
-import type { ServerEvent } from '../client/server-events.ts'
+import type { ServerEvent } from '../../system/server-events.ts'
 
 const SHOWN_LINES = 20
 

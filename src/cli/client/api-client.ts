@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { tryJson } from '../../system/fallbacks.ts'
 import { CommandFailure } from '../failure.ts'
-import { serverEvents, type ServerEvent } from './server-events.ts'
+import { serverEvents, type ServerEvent } from '../../system/server-events.ts'
 import type { Sent } from './transport.ts'
 
 /** The longest time for a response, in ms. With it, a command whose server hangs ends within 10 s. */

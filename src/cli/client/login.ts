@@ -1,9 +1,9 @@
-import { randomUUID } from 'node:crypto'
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { systemCode } from '../../errors.ts'
 import { CommandFailure } from '../failure.ts'
 import { ownCommand } from '../../system/own-command.ts'
+import { replaceFile } from '../../system/files/replace-file.ts'
 
 /** How a client reaches a server. */
 export interface Route {
@@ -73,13 +73,7 @@ export function removeLogin(folder: string): void {
 /** Writes a file in one step, so that no reader sees a part of it. The file and new folders are private by default. */
 export function saveFile(file: string, content: string | Buffer, mode = 0o600): void {
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
-  const next = `${file}.${randomUUID()}`
-  try {
-    writeFileSync(next, content, { mode })
-    renameSync(next, file)
-  } finally {
-    rmSync(next, { force: true })
-  }
+  replaceFile(file, content, { mode, isShared: true })
 }
 
 function loginFile(folder: string): string {

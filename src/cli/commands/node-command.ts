@@ -2,7 +2,8 @@ import { Command, Option } from 'commander'
 import { type NodeSummary, summarizeNode } from '../../nodes/node-summary.ts'
 import { formatTime } from '../../system/formats/format-time.ts'
 import { apiCommand } from '../api-command.ts'
-import { formatAgo, parseDeadline } from '../options/times.ts'
+import { parseDeadline } from '../options/times.ts'
+import { formatShortAgo } from '../../system/formats/format-duration.ts'
 import { ClusterNodes, type ClusterNode } from '../client/cluster-nodes.ts'
 import { withConfig, type ConfigOptions } from '../options/config-options.ts'
 import { connect } from '../client/connect.ts'
@@ -154,7 +155,7 @@ async function listNodes(context: CliContext, options: Options): Promise<void> {
     String(node.sessions),
     String(node.jobs),
     node.load === null ? '' : node.load.toFixed(2),
-    `${formatAgo(Date.now() - Date.parse(node.seenAt))} ago`,
+    `${formatShortAgo(Date.now() - Date.parse(node.seenAt))} ago`,
     formatTime(node.lostAt ?? node.leftAt ?? node.startedAt),
   ])
   const headings = ['NAME', 'STATE', 'VERSION', 'SESSIONS', 'JOBS', 'LOAD', 'SEEN', 'SINCE']

@@ -2,7 +2,6 @@ import { InvalidArgumentError } from 'commander'
 
 const UNIT_MS = { m: 60_000, h: 3_600_000, d: 86_400_000 } as const
 const DURATION = /^(\d+(?:\.\d+)?)([mhd])$/
-const SECONDS_UNTIL_MS = 120_000
 const MAX_LIFETIME_DAYS = 3650
 const WEEKDAYS = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday']
 const CLOCK = /^([01]?\d|2[0-3]):([0-5]\d)$/
@@ -88,16 +87,4 @@ export function readLifetime(text: string): number | null | undefined {
   const digits = /^(\d{1,4})d$/.exec(text)?.[1]
   const days = Number(digits ?? 0)
   return days >= 1 && days <= MAX_LIFETIME_DAYS ? days : undefined
-}
-
-/** Formats the time until an event in its largest unit, rounded down: `12m`, `3h`, `2d`. */
-export function formatLeft(ms: number): string {
-  if (ms < UNIT_MS.h) return `${Math.max(0, Math.floor(ms / UNIT_MS.m))}m`
-  return ms < 2 * UNIT_MS.d ? `${Math.floor(ms / UNIT_MS.h)}h` : `${Math.floor(ms / UNIT_MS.d)}d`
-}
-
-/** Formats how long ago something was, in its largest unit and rounded down: `12s`, `3m`, `5h`, `2d`. */
-export function formatAgo(ms: number): string {
-  if (ms < SECONDS_UNTIL_MS) return `${Math.max(0, Math.floor(ms / 1000))}s`
-  return formatLeft(ms)
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { createInterface } from 'node:readline/promises'
-import { decodeText } from '../../config/decode-text.ts'
+import { requireUtf8 } from '../../config/require-utf8.ts'
 import { whyUnread } from '../../config/secret-files.ts'
 import { errorMessage } from '../../errors.ts'
 import type { CliContext } from '../context.ts'
@@ -121,7 +121,7 @@ export function readTextFile(file: string): string {
   } catch (cause) {
     throw new Error(`${file} ${whyUnread(cause)}.`, { cause })
   }
-  const text = decodeText(bytes)
+  const text = requireUtf8(bytes)
   if (typeof text !== 'string') throw new Error(`${file} ${text.says}.`)
   return text
 }

@@ -1,3 +1,5 @@
+import { distance } from 'fastest-levenshtein'
+
 /**
  * Returns the candidate that the user probably meant. A candidate whose last part after a dot equals that of `word`
  * wins; if `word` has no dot, the first such candidate wins. Otherwise the candidate with the smallest edit distance
@@ -8,26 +10,12 @@ export function nearest(word: string, candidates: readonly string[]): string | u
   const sameWord = candidates.filter((candidate) => lastWord(candidate) === last)
   if (word === last && sameWord.length > 0) return sameWord[0]
   const [best] = (sameWord.length > 0 ? sameWord : candidates)
-    .map((candidate) => ({ candidate, edits: editDistance(word, candidate) }))
+    .map((candidate) => ({ candidate, edits: distance(word, candidate) }))
     .sort((a, b) => a.edits - b.edits)
   if (best === undefined) return undefined
   return sameWord.length > 0 || best.edits <= Math.ceil(word.length / 3)
     ? best.candidate
     : undefined
-}
-
-/** Returns the Levenshtein distance of two words. */
-export function editDistance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, index) => index)
-  for (let i = 1; i <= a.length; i++) {
-    const next = [i]
-    for (let j = 1; j <= b.length; j++) {
-      const replaced = (row[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1)
-      next.push(Math.min(replaced, (row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1))
-    }
-    row = next
-  }
-  return row[b.length] ?? 0
 }
 
 function lastWord(name: string): string {

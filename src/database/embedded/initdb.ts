@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { constants } from 'node:fs'
-import { open, readdir, rename } from 'node:fs/promises'
+import { readdir, rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { execa } from 'execa'
@@ -10,6 +10,7 @@ import { openAccountFile } from './account-file.ts'
 import { commandAs, SERVER_ENVIRONMENT, type ServerAccount } from './server-account.ts'
 import type { NativeTree } from './native-tree.ts'
 import type { ServerDirectory } from './server-directory.ts'
+import { replaceFile } from '../../system/files/replace-file.ts'
 
 const REMOVE_ATTEMPTS = 40
 const REMOVE_RETRY_MS = 250
@@ -28,16 +29,7 @@ export async function keptPassword(
   const kept = await readPassword(file)
   if (kept !== '') return kept
   const password = randomBytes(24).toString('base64url')
-  const fresh = `${file}.new-${nanoid()}`
-  const handle = await open(fresh, 'wx', 0o600)
-  try {
-    await handle.writeFile(`${password}\n`)
-    if (account) await handle.chown(account.uid, account.gid)
-    await handle.sync()
-  } finally {
-    await handle.close()
-  }
-  await rename(fresh, file)
+  replaceFile(file, `${password}\n`, { owner: account, flush: true })
   return password
 }
 

@@ -1,9 +1,9 @@
-import { readFile, rename, rm, writeFile } from 'node:fs/promises'
-import { nanoid } from 'nanoid'
+import { readFile } from 'node:fs/promises'
 import { z } from 'zod'
 import { installCommand } from './installed.ts'
 import type { BuiltInIde } from '../../config/ide-names.ts'
 import type { IdeStatus } from '../ide.ts'
+import { replaceFile } from '../../system/files/replace-file.ts'
 
 const schema = z.object({
   state: z.enum(['installing', 'installed', 'failed']),
@@ -28,15 +28,8 @@ export async function readInstallState(file: string): Promise<InstallState | und
 }
 
 /** Replaces the state file atomically. */
-export async function writeInstallState(file: string, state: InstallState): Promise<void> {
-  const draft = `${file}.${nanoid(8)}`
-  try {
-    await writeFile(draft, `${JSON.stringify(state)}\n`, { mode: 0o644 })
-    await rename(draft, file)
-  } catch (error) {
-    await rm(draft, { force: true })
-    throw error
-  }
+export function writeInstallState(file: string, state: InstallState): void {
+  replaceFile(file, `${JSON.stringify(state)}\n`, { mode: 0o644, isShared: true })
 }
 
 /** How often a running installer writes its state, in ms. */

@@ -1,7 +1,7 @@
 import { access } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { Semaphore } from '../../launcher/service/semaphore.ts'
+import { Semaphore } from '../../system/semaphore.ts'
 import { packageManager, packageNames } from '../../system/package-manager.ts'
 import type { InstallBuild } from './build.ts'
 import { CommandFailed } from './command.ts'

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { Stats } from 'node:fs'
-import { chmod, lstat, mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises'
+import { chmod, lstat, mkdir, readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { getuid } from 'node:process'
 import { promisify } from 'node:util'
@@ -16,6 +16,7 @@ import {
   PACKED_FOLDER,
   type PackedFolder,
 } from './packed.ts'
+import { replaceFile } from '../../system/files/replace-file.ts'
 
 /** The files below a folder, by name. */
 interface Listing {
@@ -56,7 +57,7 @@ export async function packStaticFiles(
   }
   const text = JSON.stringify(index)
   const before = await readFile(join(build, INDEX_FILE), 'utf8').catch(() => '[]')
-  if (text !== before) await writeWhole(join(build, INDEX_FILE), text)
+  if (text !== before) writeWhole(join(build, INDEX_FILE), text)
 }
 
 /**
@@ -109,7 +110,7 @@ async function pack(
       ENCODINGS.map(async (encoding) => {
         const copy = copyPath(build, hash, encoding)
         if (present.has(copy)) return
-        await writeWhole(copy, await COMPRESS[encoding](content, startNames.has(name)))
+        writeWhole(copy, await COMPRESS[encoding](content, startNames.has(name)))
         present.add(copy)
       }),
     )
@@ -129,9 +130,6 @@ function hashOf(content: Buffer | string): string {
 }
 
 /** Browsers keep a file for a year, so even a power failure must not leave a part of one. */
-async function writeWhole(file: string, content: Buffer | string): Promise<void> {
-  const draft = `${file}.new`
-  await writeFile(draft, content, { mode: 0o644, flush: true })
-  await chmod(draft, 0o644)
-  await rename(draft, file)
+function writeWhole(file: string, content: Buffer | string): void {
+  replaceFile(file, content, { mode: 0o644, flush: true })
 }

@@ -3,7 +3,7 @@
 // these calls get two threads, and the others wait here.
 import * as fs from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { Semaphore } from '../../launcher/service/semaphore.ts'
+import { Semaphore } from '../../system/semaphore.ts'
 
 const threads = new Semaphore({ atOnce: 2 })
 

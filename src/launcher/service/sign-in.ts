@@ -7,7 +7,7 @@ import { RunningAttempt, type Unfinished } from '../../system/pam/running-attemp
 import { sssdOutage } from '../../system/accounts/sssd.ts'
 import { type Conversation, Conversations } from './conversations.ts'
 import type { PasswordSignIn, PromptAnswer, SignInStep } from './launcher.ts'
-import { Semaphore } from './semaphore.ts'
+import { Semaphore } from '../../system/semaphore.ts'
 import type { SignInThrottle } from './sign-in-throttle.ts'
 
 const WRONG: readonly number[] = [PAM.authenticationFailed, PAM.userUnknown, PAM.tooManyTries]

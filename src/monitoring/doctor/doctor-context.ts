@@ -1,7 +1,7 @@
 import type { ClusterKey } from '../../auth/cluster-key.ts'
 import type { Config } from '../../config.ts'
 import type { LauncherClient } from '../../launcher/service/client.ts'
-import type { Semaphore } from '../../launcher/service/semaphore.ts'
+import type { Semaphore } from '../../system/semaphore.ts'
 import type { Log } from '../../log.ts'
 import type { Database } from '../../database/connect.ts'
 import type { DoctorPeers } from './peers/doctor-peers.ts'

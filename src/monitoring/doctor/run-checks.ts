@@ -1,4 +1,4 @@
-import { Semaphore } from '../../launcher/service/semaphore.ts'
+import { Semaphore } from '../../system/semaphore.ts'
 import { AREAS, type Check } from './check.ts'
 import { examine, type Examined } from './examine.ts'
 import type { DoctorContext } from './doctor-context.ts'

@@ -10,6 +10,7 @@ import type { SessionJobs } from '../session-jobs.ts'
 import type { SessionChanges, SessionStore } from '../session-store.ts'
 import type { Session } from '../session.ts'
 import type { Usage } from '../usage.ts'
+import { formatDuration } from '../../system/formats/format-duration.ts'
 
 /**
  * Average processor use over a minute above which a session counts as busy, in percent of one
@@ -165,28 +166,6 @@ function causeChanges(
 /** A program such as make starts others all the time. */
 function isContinued(before: readonly string[], now: readonly string[]): boolean {
   return now.some((name) => before.includes(name))
-}
-
-const UNITS = [
-  ['day', 86_400],
-  ['hour', 3600],
-  ['minute', 60],
-  ['second', 1],
-] as const
-
-/**
- * Formats a duration in its largest units, exact to the second: `8 hours`, `1 day`, `1 hour 30
- * minutes`. Durations below two days are given in hours.
- */
-export function formatDuration(ms: number): string {
-  let left = Math.max(1, Math.round(ms / 1000))
-  const words: string[] = []
-  for (const [unit, seconds] of UNITS) {
-    const count = unit === 'day' && left < 2 * seconds ? 0 : Math.floor(left / seconds)
-    left -= count * seconds
-    if (count > 0) words.push(`${count} ${unit}${count === 1 ? '' : 's'}`)
-  }
-  return words.join(' ')
 }
 
 /** Explains to the owner why a session was stopped. */

@@ -4,6 +4,7 @@ import * as fs from 'node:fs'
 import { join } from 'node:path'
 import type { TeamWork } from '../../launcher/service/team-folders.ts'
 import { exists } from './folder-owner.ts'
+import { replaceFile } from '../../system/files/replace-file.ts'
 
 type Request = Pick<TeamWork, 'directory' | 'name' | 'requester'>
 
@@ -11,14 +12,8 @@ const recordOf = ({ directory, name }: Request) => join(directory, `.deleted-${n
 
 /** Records when a team is deleted, and by which user. */
 export function recordDeletion(request: Request): void {
-  const draft = `${recordOf(request)}.new`
-  try {
-    fs.writeFileSync(draft, `${new Date().toISOString()}\n${request.requester ?? ''}\n`)
-    fs.chmodSync(draft, 0o644)
-    fs.renameSync(draft, recordOf(request))
-  } finally {
-    fs.rmSync(draft, { force: true })
-  }
+  const text = `${new Date().toISOString()}\n${request.requester ?? ''}\n`
+  replaceFile(recordOf(request), text, { mode: 0o644 })
 }
 
 /** Throws if another user has deleted a team with this name. */

@@ -1,4 +1,4 @@
-import { formatBytes } from '../format/format-usage.ts'
+import { formatBytes } from '../../system/formats/format-usage.ts'
 import type { ChartShape } from './chart-points.ts'
 
 /** Formats a count; an average may have one decimal. */

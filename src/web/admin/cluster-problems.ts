@@ -2,7 +2,7 @@ import type { DashboardJson } from '../../api/admin/dashboard-json.ts'
 import type { NodeJson } from '../../api/nodes/node-json.ts'
 import { NOTABLE_CLOCK_DIFFERENCE_MS } from '../../nodes/cluster-node.ts'
 import { formatMoment } from '../format/format-moment.ts'
-import { formatBytesOf } from '../format/format-usage.ts'
+import { formatBytesOf } from '../../system/formats/format-usage.ts'
 import { counted } from '../list/bulk.ts'
 import { isHere } from '../nodes/node-words.ts'
 

@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { DashboardJson } from '../../api/admin/dashboard-json.ts'
-import { formatBytes, formatPercent } from '../format/format-usage.ts'
+import { formatBytes, formatPercent } from '../../system/formats/format-usage.ts'
 import { FirstRows } from '../list/first-rows.tsx'
 import { TinyButton } from '../shell/buttons.tsx'
 import { Cell, FigureCell } from '../shell/card-cell.tsx'

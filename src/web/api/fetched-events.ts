@@ -1,4 +1,5 @@
 import type { Source } from '../live/reconnecting-source.ts'
+import { serverEvents } from '../../system/server-events.ts'
 
 /** Reads the server's events from a response, as an EventSource does. Every end but `close()` is an "error". */
 export function fetchedEvents(open: (signal: AbortSignal) => Promise<Response>): Source {
@@ -8,20 +9,10 @@ export function fetchedEvents(open: (signal: AbortSignal) => Promise<Response>):
     if (!closed.signal.aborted) listeners.dispatchEvent(new MessageEvent(type, { data }))
   }
   const read = async (): Promise<void> => {
-    const { ok, body } = await open(closed.signal)
-    if (!ok || body === null) return
+    const response = await open(closed.signal)
+    if (!response.ok) return
     emit('open')
-    const reader = body.pipeThrough(new TextDecoderStream()).getReader()
-    let rest = ''
-    for (let part = await reader.read(); !part.done; part = await reader.read()) {
-      const events = (rest + part.value).split('\n\n')
-      rest = events.pop() ?? ''
-      for (const event of events) {
-        // The data is one line of JSON, and the last field.
-        const data = /(?:^|\n)data: (.*)/s.exec(event)?.[1]
-        if (data !== undefined) emit(/^event: (.*)/.exec(event)?.[1] ?? 'message', data)
-      }
-    }
+    for await (const { event, data } of serverEvents(response)) emit(event, data)
   }
   const lost = () => emit('error')
   read().then(lost, lost)

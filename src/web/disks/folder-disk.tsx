@@ -2,7 +2,7 @@ import { Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { spaceWarning } from '../../files/disks/disk-warnings.ts'
 import type { FolderPage } from '../../files/protocol.ts'
-import { formatBytes } from '../format/format-usage.ts'
+import { formatBytes } from '../../system/formats/format-usage.ts'
 
 /** The free space of a folder that is on another disk than the home directory. */
 export function FolderDisk({ folder }: { folder: FolderPage | undefined }): ReactNode {

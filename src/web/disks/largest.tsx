@@ -3,7 +3,7 @@ import type { z } from 'zod'
 import type { largestResponse } from '../../files/disks/largest.ts'
 import styles from '../admin/admin.module.css'
 import { useRead } from '../api/use-read.ts'
-import { formatBytes } from '../format/format-usage.ts'
+import { formatBytes } from '../../system/formats/format-usage.ts'
 import { LoadProblem } from '../shell/load-problem.tsx'
 
 const HOW_TO_CLEAR = {

@@ -12,6 +12,7 @@ import type { FileEntry } from './file-view.ts'
 import styles from './files.module.css'
 import { pathOf, shownEntries, type SelectionKind } from './shown-entries.ts'
 import { useFolder } from './use-folder.ts'
+import { formatCount } from '../../system/formats/format-count.ts'
 
 /**
  * Browses the user's folders to choose a file or folder, all from one field: typing filters, the arrow keys move, Enter
@@ -181,7 +182,7 @@ function statusOf({
   }[wanted]
   const found =
     entries.length > 0
-      ? `${entries.length} ${entries.length === 1 ? 'entry' : 'entries'}`
+      ? formatCount(entries.length, 'entry', 'entries')
       : text === ''
         ? `No ${what} here`
         : 'No matches'

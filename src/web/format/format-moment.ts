@@ -1,9 +1,3 @@
-import { formatCount } from '../../system/formats/format-count.ts'
-
-const MINUTE = 60_000
-const HOUR = 60 * MINUTE
-const DAY = 24 * HOUR
-
 // All pages use these parts, in the browser's locale and time zone.
 const DATE = { year: 'numeric', month: 'short', day: 'numeric' } as const
 const TIME = { hour: '2-digit', minute: '2-digit' } as const
@@ -35,12 +29,4 @@ export function formatChange(time: string, now = Date.now()): string {
 /** True if the browser's locale writes 18:00, not 6 PM. */
 export function has24Hours(): boolean {
   return new Intl.DateTimeFormat([], TIME).resolvedOptions().hour12 !== true
-}
-
-/** Formats the time that is left, rounded down: `12 minutes`, `less than a minute`, `3 hours`. */
-export function formatLeft(ms: number): string {
-  if (ms < MINUTE) return 'less than a minute'
-  if (ms < HOUR) return formatCount(Math.floor(ms / MINUTE), 'minute')
-  if (ms < 2 * DAY) return formatCount(Math.floor(ms / HOUR), 'hour')
-  return formatCount(Math.floor(ms / DAY), 'day')
 }

@@ -1,4 +1,5 @@
 import type { Profile } from '../../sessions/chosen-resources.ts'
+import { formatCount } from '../../system/formats/format-count.ts'
 
 const GIB = 1024 ** 3
 const MIB = 1024 ** 2
@@ -12,9 +13,9 @@ export function formatProfile({
 }: Pick<Profile, 'title' | 'cpus' | 'memoryBytes'> & Partial<Pick<Profile, 'options'>>): string {
   const gpus = options?.gpus ?? 0
   const limits = [
-    ...(cpus === null ? [] : [cpus === 1 ? '1 processor' : `${cpus} processors`]),
+    ...(cpus === null ? [] : [formatCount(cpus, 'processor')]),
     ...(memoryBytes === null ? [] : [`${formatMemory(memoryBytes)} memory`]),
-    ...(gpus === 0 ? [] : [gpus === 1 ? '1 GPU' : `${gpus} GPUs`]),
+    ...(gpus === 0 ? [] : [formatCount(gpus, 'GPU')]),
   ]
   return limits.length === 0 ? `${title}: no limits` : `${title}: ${limits.join(', ')}`
 }

@@ -1,7 +1,7 @@
 import type { GpuJson } from '../../api/nodes/gpus.ts'
 import type { GpuSupply } from '../../sessions/gpu-pool.ts'
 import { formatCount } from '../../system/formats/format-count.ts'
-import { formatBytesOf, formatPercent } from '../format/format-usage.ts'
+import { formatBytesOf, formatPercent } from '../../system/formats/format-usage.ts'
 
 /** Says how many GPUs are free, and what happens if they are fewer than `wanted`. */
 export function supplyWords({ total, free, mostFree }: GpuSupply, wanted: number): string {

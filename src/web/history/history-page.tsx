@@ -2,11 +2,12 @@ import { Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { AdminHead } from '../admin/admin-head.tsx'
 import { AdministratorsOnly } from '../admin/administrators-only.tsx'
-import { formatElapsed } from '../format/format-time.ts'
+import { formatElapsed } from '../../system/formats/format-duration.ts'
 import { PageTitle, usePageHeading } from '../shell/page.tsx'
 import { HistoryList } from './history-list.tsx'
 import { useMonth } from './use-history.ts'
 import { HomeNavigation } from '../home/home-head.tsx'
+import { formatCount } from '../../system/formats/format-count.ts'
 
 /** The user's own history, with the usage of this month. */
 export function HistoryPage(): ReactNode {
@@ -45,7 +46,7 @@ function MonthUse(): ReactNode {
   const { data } = useMonth()
   if (data === undefined) return null
   const part = (count: number, what: string, seconds: number): string =>
-    `${count} ${what}${count === 1 ? '' : 's'} (${formatElapsed(seconds * 1000)})`
+    `${formatCount(count, what)} (${formatElapsed(seconds * 1000)})`
   const { sessions, jobs } = data
   return (
     <Text mb="md">

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react'
 import type { JobView } from '../api/job-view.ts'
-import { formatElapsed } from '../format/format-time.ts'
+import { formatElapsed } from '../../system/formats/format-duration.ts'
 import { useNow } from '../live/use-now.ts'
 import { Unknown } from '../shell/card-cell.tsx'
 import { ranMs } from './job-words.ts'

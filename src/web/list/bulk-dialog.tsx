@@ -1,7 +1,7 @@
 import { Alert, Button, Group, Modal, Progress, Stack, Text } from '@mantine/core'
 import { IconAlertTriangle } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
-import { formatPercent } from '../format/format-usage.ts'
+import { formatPercent } from '../../system/formats/format-usage.ts'
 import { DialogButtons } from '../shell/buttons.tsx'
 import { counted, type Bulk, type Item } from './bulk.ts'
 import styles from './list-tools.module.css'

@@ -1,7 +1,7 @@
 import { jobOutcome } from '../../jobs/job-outcome.ts'
 import { isFinalJob } from '../../jobs/workbench-job.ts'
 import type { JobView } from '../api/job-view.ts'
-import { formatElapsed } from '../format/format-time.ts'
+import { formatElapsed } from '../../system/formats/format-duration.ts'
 import { ranMs } from '../jobs/job-words.ts'
 import type { News } from './browser-notifications.ts'
 

@@ -1,6 +1,7 @@
 import type { AppJson } from '../../api/sessions/app-json.ts'
 import type { IdeName } from '../../config/ide-names.ts'
 import type { IdeStatus } from '../../ides/ide.ts'
+import { formatCount } from '../../system/formats/format-count.ts'
 
 export interface IdeOffer extends Omit<IdeStatus, 'name'> {
   readonly name: IdeName
@@ -44,7 +45,7 @@ export function foundOffers(
 /** Says which resources an app needs; null if it takes any. */
 export function describeNeeds({ title, least: { cpus, memoryMib, gpus } }: AppJson): string | null {
   const needs = [
-    cpus && `${cpus} ${cpus === 1 ? 'processor' : 'processors'}`,
+    cpus && formatCount(cpus, 'processor'),
     memoryMib && `${Number((memoryMib / 1024).toFixed(2))} GiB of memory`,
     gpus && `${gpus} ${gpus === 1 ? 'GPU' : 'GPUs'}`,
   ].filter((need) => typeof need === 'string')

@@ -13,7 +13,7 @@ import {
 import { type ReactNode, useId, useState } from 'react'
 import type { NodeJson } from '../../api/nodes/node-json.ts'
 import type { ShownState } from '../../nodes/node-summary.ts'
-import { formatMs } from '../format/format-time.ts'
+import { formatMs } from '../../system/formats/format-duration.ts'
 import { sessionCount } from '../home/bulk-words.ts'
 import { counted } from '../list/bulk.ts'
 import { Ago } from '../shell/ago.tsx'
@@ -27,7 +27,7 @@ import styles from './nodes.module.css'
 import { NodeButtons } from './node-buttons.tsx'
 import { NodeSessions } from './node-sessions.tsx'
 import { isHere, NODE_WORDS, summarize } from './node-words.ts'
-import { formatBytes } from '../format/format-usage.ts'
+import { formatBytes } from '../../system/formats/format-usage.ts'
 
 const LOOKS: Readonly<Record<ShownState, SignLook>> = {
   ready: { icon: IconCircleCheck, tone: 'good' },

@@ -1,15 +1,16 @@
-import { formatBytes } from '../format/format-usage.ts'
+import { formatBytes } from '../../system/formats/format-usage.ts'
 import type { OutputSize } from './output-line.ts'
 import { currentLine, isSearched, type Search } from './search-state.ts'
+import { formatLargeCount } from '../../system/formats/format-count.ts'
 
 /** Formats a number with thousands separators: `1,500,000`. */
-function formatCount(count: number): string {
+function formatNumber(count: number): string {
   return count.toLocaleString('en')
 }
 
 /** Formats the size of the output: `1,500,000 lines, 100 MiB`. */
 export function sizeWords({ lines, bytes }: Pick<OutputSize, 'lines' | 'bytes'>): string {
-  return `${counted(lines, 'line')}, ${formatBytes(bytes)}`
+  return `${formatLargeCount(lines, 'line')}, ${formatBytes(bytes)}`
 }
 
 /** Describes a search: the current match and the number of matching lines so far. */
@@ -17,14 +18,14 @@ export function searchWords(search: Search, searching: boolean): string {
   const { lines, current, going, notice } = search
   const searched = isSearched(search)
   if (lines.length === 0) return searched ? 'No line matches' : searching ? 'Searching…' : ''
-  const count = counted(lines.length, 'line')
+  const count = formatLargeCount(lines.length, 'line')
   const more = searching ? ' so far, searching…' : ' or more'
   const line = currentLine(search)
   if (going !== null && searching) return `Searching, ${count} so far`
   if (searched && current !== null) {
-    return `${formatCount(current + 1)} of ${count}${notice === null ? '' : `. ${notice}`}`
+    return `${formatNumber(current + 1)} of ${count}${notice === null ? '' : `. ${notice}`}`
   }
-  return `${line === null ? '' : `Line ${formatCount(line + 1)}, `}${count}${searched ? '' : more}`
+  return `${line === null ? '' : `Line ${formatNumber(line + 1)}, `}${count}${searched ? '' : more}`
 }
 
 /** Parses a typed line number into a line, from 0; null if it is not a number. */
@@ -36,11 +37,5 @@ export function parseLineNumber(text: string, lines: number): number | null {
 
 /** Returns the label of the button that scrolls to the end, with the number of new lines. */
 export function toEndWords(fresh: number): string {
-  return fresh > 0
-    ? `Jump to the end, ${formatCount(fresh)} new ${fresh === 1 ? 'line' : 'lines'}`
-    : 'Jump to the end'
-}
-
-function counted(count: number, unit: string): string {
-  return `${formatCount(count)} ${unit}${count === 1 ? '' : 's'}`
+  return fresh > 0 ? `Jump to the end, ${formatLargeCount(fresh, 'new line')}` : 'Jump to the end'
 }

@@ -1,4 +1,5 @@
-import { formatLeft, formatMoment } from '../format/format-moment.ts'
+import { formatMoment } from '../format/format-moment.ts'
+import { formatLeft } from '../../system/formats/format-duration.ts'
 
 /** The fields of a session or job that only its Launcher cluster knows. */
 export interface OutlookView {

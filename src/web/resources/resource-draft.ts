@@ -1,6 +1,6 @@
 import type { ResourceOptions } from '../../sessions/resource-options.ts'
 import { type Profile } from '../../sessions/chosen-resources.ts'
-import { durationWords } from '../../system/formats/duration-words.ts'
+import { durationWords } from '../../system/formats/format-duration.ts'
 import {
   type ClusterChoice,
   type MaxResources,

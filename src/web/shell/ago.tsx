@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react'
 import { formatExactly } from '../format/format-moment.ts'
-import { formatAgo } from '../format/format-time.ts'
+import { formatAgo } from '../../system/formats/format-duration.ts'
 
 /** The age of a time, with the exact time as its tooltip. `now` is the server's time in ms. */
 export function Ago({ time, now }: { time: string; now: number }): ReactNode {

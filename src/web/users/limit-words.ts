@@ -1,7 +1,7 @@
 import type { UserDetailsJson } from '../../api/users/user-json.ts'
-import { durationWords } from '../../system/formats/duration-words.ts'
+import { durationWords } from '../../system/formats/format-duration.ts'
 import { formatCount } from '../../system/formats/format-count.ts'
-import { formatBytes } from '../format/format-usage.ts'
+import { formatBytes } from '../../system/formats/format-usage.ts'
 
 /** Returns the limits of a user as labels and texts. It leaves out what is unlimited. */
 export function limitFacts(limits: UserDetailsJson['limits']): Readonly<Record<string, string>> {

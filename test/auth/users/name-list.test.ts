@@ -14,7 +14,6 @@ t.test('a list works as people save it', async (t) => {
     'old Mac line ends': lines.replaceAll('\n', ''),
     'a byte-order mark and a title': `\ufeffUser name\n${lines}`,
     'UTF-16': Buffer.from(`\ufeff${lines}`, 'utf16le'),
-    'UTF-16 without a mark': Buffer.from(lines, 'utf16le'),
     'UTF-16, big-endian': Buffer.from(`\ufeff${lines}`, 'utf16le').swap16(),
     'Windows-1252': Buffer.from(lines, 'latin1'),
     'separate accents': lines.normalize('NFD'),
@@ -33,6 +32,7 @@ t.test('a name that could be two users, or a first name, selects nobody', async 
 
 t.test('a spreadsheet or a huge file is refused', async (t) => {
   t.throws(() => read('PK\x03\x04\x14\0\x06\0'), /Save a spreadsheet as CSV/)
+  t.throws(() => read(Buffer.from('ada\nbob', 'utf16le')), /text as UTF-8/)
   t.throws(() => read('a'.repeat(LIST_BYTES + 1)), /larger than 2 MiB/)
 })
 

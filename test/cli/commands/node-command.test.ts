@@ -1,5 +1,6 @@
 import t from 'tap'
-import { formatAgo, parseDeadline } from '../../../src/cli/options/times.ts'
+import { parseDeadline } from '../../../src/cli/options/times.ts'
+import { formatShortAgo } from '../../../src/system/formats/format-duration.ts'
 import { fakeApi, type HttpResponse } from '../fixtures/fake-api.ts'
 import { run, runWith } from '../fixtures/run.ts'
 
@@ -230,7 +231,7 @@ t.test('formats the time since an event', (t) => {
     [3_600_000, '1h'],
     [200 * 3_600_000, '8d'],
   ]
-  for (const [ms, text] of cases) t.equal(formatAgo(ms), text)
+  for (const [ms, text] of cases) t.equal(formatShortAgo(ms), text)
   t.end()
 })
 

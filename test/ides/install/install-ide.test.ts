@@ -177,7 +177,7 @@ t.test(
     // Pretend that the last report is more than a minute old.
     const noted = join(directory, 'vscode.state.json')
     const state = await until(() => readInstallState(noted))
-    await writeInstallState(noted, { ...state, time: '2026-11-23T12:00:00Z' })
+    writeInstallState(noted, { ...state, time: '2026-11-23T12:00:00Z' })
     t.match(await status(directory), {
       state: 'failed',
       message: 'Its installation was interrupted.',

@@ -61,7 +61,7 @@ t.test('a build whose Python is gone says so, and shows the progress of its repa
   t.match(await status(), { state: 'failed', message: /3\.11, which is gone from the server/ })
   const progress = { state: 'installing', step: 'Working', percent: 7 } as const
   const rest = { message: null, mend: null, time: new Date().toISOString() }
-  await writeInstallState(join(directory, 'jupyter.state.json'), { ...progress, ...rest })
+  writeInstallState(join(directory, 'jupyter.state.json'), { ...progress, ...rest })
   t.match(await status(), progress)
 })
 

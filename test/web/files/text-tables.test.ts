@@ -3,7 +3,7 @@ import t from 'tap'
 import { guessSeparator } from '../../../src/web/files/view/table/guess-separator.ts'
 import { parseTable } from '../../../src/web/files/view/table/parse-table.ts'
 import { shownPart } from '../../../src/web/files/view/table/table.ts'
-import { decodeText, detectEncoding } from '../../../src/web/files/view/text/decode-text.ts'
+import { decodeText } from '../../../src/system/formats/decode-text.ts'
 import { extensionOf } from '../../../src/web/files/view/choose-view.ts'
 import { fc } from '../../fixtures/properties.ts'
 
@@ -96,7 +96,7 @@ t.test('all the ways in which R writes a table give the same table', async (t) =
       bytes: readFileSync(new URL(`samples/${name}`, import.meta.url)),
       isWhole: true,
     }
-    const { text } = decodeText(start, detectEncoding(start)?.encoding ?? 'utf-8')
+    const { text } = decodeText(start, name.includes('utf-16') ? 'utf-16le' : undefined)
     const point = name.includes('csv2') ? ',' : '.'
     t.strictSame(
       read(text, { extension: extensionOf(name) }).lines,

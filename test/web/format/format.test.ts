@@ -1,12 +1,12 @@
 import t from 'tap'
 import { formatChange, formatDay } from '../../../src/web/format/format-moment.ts'
-import { formatAgo, formatElapsed, formatMs } from '../../../src/web/format/format-time.ts'
+import { formatAgo, formatElapsed, formatMs } from '../../../src/system/formats/format-duration.ts'
 import {
   formatBytes,
   formatBytesOf,
   formatPercent,
   formatPercentOf,
-} from '../../../src/web/format/format-usage.ts'
+} from '../../../src/system/formats/format-usage.ts'
 
 const SECOND = 1000
 const MINUTE = 60 * SECOND

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { formatLeft } from '../../../src/web/format/format-moment.ts'
+import { formatLeft } from '../../../src/system/formats/format-duration.ts'
 import { keepChoices, toInput } from '../../../src/web/home/keep-choices.ts'
 import { stopNotice } from '../../../src/web/home/stop-countdown.tsx'
 

@@ -16,6 +16,7 @@ import { StoreWithVariables } from './variable-rows.ts'
 import { runTick } from './tick-statement.ts'
 import { LAST_JOBS, NOTE_SKIP } from './schedule-runs.ts'
 import { accessValue } from '../users/access-check.ts'
+import { formatCount } from '../../../system/formats/format-count.ts'
 
 /** The database's current time: that of the statement, not of its transaction. */
 const NOW = 'clock_timestamp()'
@@ -213,5 +214,5 @@ function typeOf(column: string): string {
 
 function schedulesLimitSentence(most: number): string {
   if (most === 0) return 'Your administrator does not allow you any schedules.'
-  return `You have ${most} schedule${most === 1 ? '' : 's'}, which is your limit. Delete one first.`
+  return `You have ${formatCount(most, 'schedule')}, which is your limit. Delete one first.`
 }

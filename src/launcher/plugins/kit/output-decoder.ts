@@ -17,7 +17,8 @@ const MAX_MOVE_LENGTH = 64
 
 /**
  * Decodes the output of a job, which arrives in pieces. It is UTF-8, but old files and programs may add text in
- * Windows-1252, also within one line. So each byte that cannot be UTF-8 is a character of Windows-1252.
+ * Windows-1252, also within one line. So each byte that cannot be UTF-8 is a character of Windows-1252. A library would
+ * choose one encoding for all output, from its first lines.
  *
  * Nested progress bars of tqdm move the cursor up after each step, and down before the next. Instead, the text has a
  * carriage return, which looks the same in a terminal. So all steps are one line.

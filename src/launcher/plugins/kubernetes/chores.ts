@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Log } from '../../../log.ts'
 import { isFinalStatus } from '../../service/job.ts'
-import { Semaphore } from '../../service/semaphore.ts'
+import { Semaphore } from '../../../system/semaphore.ts'
 import { ApiRefusal, isRefusal, type KubernetesApi } from './api.ts'
 import { type JobObjects, NO_PODS } from './job-objects.ts'
 import { hasEndedItself, remainingPods, startedPod } from './job-state.ts'

@@ -7,7 +7,7 @@ import { tryOr } from '../../../system/fallbacks.ts'
 import { ownCommand } from '../../../system/own-command.ts'
 import { type OpenSession, SESSION_FILE } from '../../../system/pam/job-login.ts'
 import { hasService } from '../../../system/pam/service-files.ts'
-import { Semaphore } from '../../service/semaphore.ts'
+import { Semaphore } from '../../../system/semaphore.ts'
 import type { Login } from './job-command.ts'
 import { bootId } from '../kit/processes.ts'
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { execa } from 'execa'
 import type { Account } from '../../../system/accounts/accounts.ts'
-import { Semaphore } from '../../service/semaphore.ts'
+import { Semaphore } from '../../../system/semaphore.ts'
 import { findObstacle } from './wait-reasons.ts'
 
 /**

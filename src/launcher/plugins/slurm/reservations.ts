@@ -1,4 +1,4 @@
-import { durationWords } from '../../../system/formats/duration-words.ts'
+import { durationWords } from '../../../system/formats/format-duration.ts'
 import type { OwnedJob } from './listing.ts'
 
 const HOUR = 3600

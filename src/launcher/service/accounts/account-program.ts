@@ -7,7 +7,7 @@ import { AtelierError, systemCode } from '../../../errors.ts'
 import type { Log } from '../../../log.ts'
 import { findAccount } from '../../../system/accounts/accounts.ts'
 import type { NewUser } from '../launcher.ts'
-import { Semaphore } from '../semaphore.ts'
+import { Semaphore } from '../../../system/semaphore.ts'
 
 /** Names that no program can mistake for an option, a path, a user id or shell syntax. */
 const SAFE_NAME = /^(?!\d+$)\w[\w.@-]{0,63}$/

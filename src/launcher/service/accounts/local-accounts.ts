@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto'
 import { join } from 'node:path'
 import { type IdRange, isInRange } from '../../../system/accounts/id-range.ts'
 import { AtelierError, errorMessage } from '../../../errors.ts'
-import { Semaphore } from '../semaphore.ts'
+import { Semaphore } from '../../../system/semaphore.ts'
 import {
   commandsFor,
   isApplied,

@@ -4,7 +4,7 @@ import type { Log } from '../../../log.ts'
 import type { Task } from '../../../system/task.ts'
 import { type Job, type JobSpec, PRIVATE_PORT_VARIABLE } from '../job.ts'
 import { invalidRequest } from '../plugin-error.ts'
-import { Semaphore } from '../semaphore.ts'
+import { Semaphore } from '../../../system/semaphore.ts'
 import type { FirewallTable } from './firewall-table.ts'
 import { chainsFor } from './rules.ts'
 

@@ -11,7 +11,7 @@ import { useEffect, useRef, useState, type KeyboardEvent, type ReactNode } from 
 import { Link } from 'wouter'
 import type { FileEntry } from '../../../files/protocol.ts'
 import { formatChange, formatExactly } from '../../format/format-moment.ts'
-import { formatBytes } from '../../format/format-usage.ts'
+import { formatBytes } from '../../../system/formats/format-usage.ts'
 import { KIND_LOOKS } from '../../jobs/job-kinds.ts'
 import { kindOfFile } from '../../../jobs/requests/file-kinds.ts'
 import { chooseView } from '../view/choose-view.ts'

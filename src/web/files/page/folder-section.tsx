@@ -41,6 +41,7 @@ import { Trail } from './trail.tsx'
 import { UploadButton } from './upload-button.tsx'
 import { useFileChanges } from './use-file-changes.ts'
 import { useSelection } from './use-selection.ts'
+import { formatCount } from '../../../system/formats/format-count.ts'
 
 export function FolderSection({
   path,
@@ -179,7 +180,7 @@ export function FolderSection({
         <Hint role="status">
           {folder === undefined
             ? error === null && 'Loading the folder…'
-            : `${folder.total} ${folder.total === 1 ? 'entry' : 'entries'}`}
+            : formatCount(folder.total, 'entry', 'entries')}
         </Hint>
         <ActionBar
           selection={selection}

@@ -1,7 +1,7 @@
 import { CloseButton, Group, Progress, Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { formatCount } from '../../../system/formats/format-count.ts'
-import { formatBytes } from '../../format/format-usage.ts'
+import { formatBytes } from '../../../system/formats/format-usage.ts'
 import { TinyButton } from '../../shell/buttons.tsx'
 import { Hint } from '../../shell/texts.ts'
 import styles from '../page/page.module.css'

@@ -1,4 +1,4 @@
-import { formatBytes } from '../../format/format-usage.ts'
+import { formatBytes } from '../../../system/formats/format-usage.ts'
 
 export const MIB = 1024 * 1024
 /** Small reads share a request, because each request is an entry of the audit log. */

@@ -1,6 +1,6 @@
 import type { JobView } from '../../api/job-view.ts'
-import { formatElapsed } from '../../format/format-time.ts'
-import { formatBytesOf, formatPeak, formatPercentOf } from '../../format/format-usage.ts'
+import { formatElapsed } from '../../../system/formats/format-duration.ts'
+import { formatBytesOf, formatPeak, formatPercentOf } from '../../../system/formats/format-usage.ts'
 import { shellQuote } from '../../../system/shell-quote.ts'
 
 /** Returns the file or command with its arguments, quoted for a shell. */

@@ -1,6 +1,7 @@
 import { isFinalJob } from '../../../jobs/workbench-job.ts'
 import type { JobView } from '../../api/job-view.ts'
 import { formatDay } from '../../format/format-moment.ts'
+import { formatCount } from '../../../system/formats/format-count.ts'
 
 const DAY_MS = 86_400_000
 
@@ -17,6 +18,6 @@ export function nothingWords({ state, startedAt }: Pick<JobView, 'state' | 'star
 export function removedWords(removedAt: string, endedAt: string | null): string {
   const days =
     endedAt === null ? 0 : Math.round((Date.parse(removedAt) - Date.parse(endedAt)) / DAY_MS)
-  const after = days < 1 ? '' : `, ${days} ${days === 1 ? 'day' : 'days'} after the job ended`
+  const after = days < 1 ? '' : `, ${formatCount(days, 'day')} after the job ended`
   return `The output was removed on ${formatDay(removedAt)}${after}.`
 }

@@ -4,7 +4,7 @@ import type { ReactNode } from 'react'
 import type { JobView } from '../../api/job-view.ts'
 import { useServices } from '../../api/services.tsx'
 import { parseNotebook } from '../../files/view/notebook/parse-notebook.ts'
-import { decodeText, detectEncoding } from '../../files/view/text/decode-text.ts'
+import { decodeText } from '../../../system/formats/decode-text.ts'
 import { RawText } from '../../files/view/text/raw-text.tsx'
 import { LoadProblem } from '../../shell/load-problem.tsx'
 
@@ -44,7 +44,7 @@ export function SubmittedText({ job: { id, kind, script } }: { job: JobView }): 
 
 function textOf(base64: string, kind: JobView['kind']): string {
   const file = { bytes: Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0)), isWhole: true }
-  const { text } = decodeText(file, detectEncoding(file)?.encoding ?? 'utf-8')
+  const { text } = decodeText(file)
   const cells = kind === 'notebook' ? parseNotebook(text)?.cells : undefined
   return cells?.flatMap((cell) => (cell.kind === 'code' ? cell.source : [])).join('\n\n') ?? text
 }

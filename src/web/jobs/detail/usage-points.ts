@@ -1,6 +1,6 @@
 import type { UsageSample } from '../../api/job-view.ts'
-import { formatElapsed } from '../../format/format-time.ts'
-import { formatBytes, formatPercent } from '../../format/format-usage.ts'
+import { formatElapsed } from '../../../system/formats/format-duration.ts'
+import { formatBytes, formatPercent } from '../../../system/formats/format-usage.ts'
 
 export interface UsagePoint {
   /** Milliseconds since the job was started. */

@@ -33,7 +33,7 @@ export function jobsLeft({ running, waiting }: JobChoices['limits']): JobsLeft {
     const before =
       waiting.used === 0
         ? `until ${running.used === 1 ? 'it' : 'one of them'} ends`
-        : `for its turn, behind ${waiting.used} other${waiting.used === 1 ? '' : 's'}`
+        : `for its turn, behind ${formatCount(waiting.used, 'other')}`
     return { isReached: false, waits: true, text: `${used}. This job will wait ${before}.` }
   }
   if (running.most - running.used > NEAR) return nothing

@@ -1,7 +1,7 @@
 import { type ChildProcess, type ChildProcessByStdio, spawn } from 'node:child_process'
 import type { Readable } from 'node:stream'
 import { execa } from 'execa'
-import { Semaphore } from '../../../service/semaphore.ts'
+import { Semaphore } from '../../../../system/semaphore.ts'
 import {
   type Account,
   type Command,

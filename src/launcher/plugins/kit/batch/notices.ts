@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { durationWords } from '../../../../system/formats/duration-words.ts'
+import { durationWords } from '../../../../system/formats/format-duration.ts'
 import { isFinalStatus, TIME_LIMIT_CODE } from '../../../service/job.ts'
 import type { BatchRecord } from './record.ts'
 

@@ -10,7 +10,7 @@ import {
   type RowGroup,
   type SchemaTree,
 } from 'hyparquet'
-import { formatBytes } from '../../../format/format-usage.ts'
+import { formatBytes } from '../../../../system/formats/format-usage.ts'
 import { MIB, type RangedFile, UnreadableFile } from '../ranged-file.ts'
 import { MAX_COLUMNS, MAX_ROWS, type Table } from '../table/table.ts'
 import { withArrowTypes } from './arrow-types.ts'

@@ -1,4 +1,4 @@
-import { counted } from '../words.ts'
+import { formatLargeCount } from '../../../../system/formats/format-count.ts'
 import { findHeadings, hasRowNames } from './find-headings.ts'
 import { readRecords, type Separator, type TextRecord, type TextStart } from './records.ts'
 import { MAX_COLUMNS, MAX_ROWS, type Table } from './table.ts'
@@ -67,7 +67,9 @@ function noteOn(records: readonly TextRecord[], fault: string): readonly string[
   const [first] = records
   if (first === undefined) return []
   if (records.length === 1) return [`Line ${first.line} has ${fault}.`]
-  return [`${counted(records.length, 'row')} have ${fault}. The first is in line ${first.line}.`]
+  return [
+    `${formatLargeCount(records.length, 'row')} have ${fault}. The first is in line ${first.line}.`,
+  ]
 }
 
 /** Spreadsheets pad a title with separators to the width of the table. */

@@ -2,7 +2,7 @@ import { VisuallyHidden } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { Hint } from '../../../shell/texts.ts'
 import { Notes } from '../notes.tsx'
-import { counted } from '../words.ts'
+import { formatLargeCount } from '../../../../system/formats/format-count.ts'
 import { shownPart, type Table } from './table.ts'
 import styles from './table.module.css'
 
@@ -61,7 +61,7 @@ function Value({ value }: { value: string | null | undefined }): ReactNode {
   return (
     <>
       {value.slice(0, MAX_CHARACTERS)}
-      <i>… and {counted(value.length - MAX_CHARACTERS, 'more character')}</i>
+      <i>… and {formatLargeCount(value.length - MAX_CHARACTERS, 'more character')}</i>
     </>
   )
 }

@@ -1,4 +1,4 @@
-import { counted } from '../words.ts'
+import { formatLargeCount } from '../../../../system/formats/format-count.ts'
 
 export const MAX_ROWS = 1000
 export const MAX_COLUMNS = 200
@@ -36,9 +36,9 @@ export function shownPart(table: Table): Pick<Table, 'columns' | 'rows'> & { ext
   const columns = table.columns.slice(0, MAX_COLUMNS)
   const rows = table.rows.slice(0, Math.min(MAX_ROWS, Math.floor(MAX_CELLS / columns.length)))
   const part = (shown: number, all: number | 'more', noun: string) => {
-    if (shown === all) return counted(shown, noun)
-    if (all === 'more') return `the first ${counted(shown, noun)}`
-    return `the first ${shown.toLocaleString('en-US')} of ${counted(all, noun)}`
+    if (shown === all) return formatLargeCount(shown, noun)
+    if (all === 'more') return `the first ${formatLargeCount(shown, noun)}`
+    return `the first ${shown.toLocaleString('en-US')} of ${formatLargeCount(all, noun)}`
   }
   const { rowCount, columnCount } = table
   const size = `${part(rows.length, rowCount, 'row')} and ${part(columns.length, columnCount, 'column')}`

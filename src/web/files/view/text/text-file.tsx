@@ -1,6 +1,6 @@
 import { NativeSelect, Text } from '@mantine/core'
 import { Suspense, useMemo, useState, type ReactNode } from 'react'
-import { formatBytes } from '../../../format/format-usage.ts'
+import { formatBytes } from '../../../../system/formats/format-usage.ts'
 import { pageLater } from '../../../shell/load-later.tsx'
 import { NotLoaded, Placeholder, useFileQuery } from '../file-query.tsx'
 import { HtmlView } from '../html-view.tsx'
@@ -8,8 +8,8 @@ import { Notes } from '../notes.tsx'
 import { MIB } from '../ranged-file.ts'
 import { extensionOf, chooseView } from '../choose-view.ts'
 import styles from '../view.module.css'
-import { decodeText, type Detected, detectEncoding, type FileStart } from './decode-text.ts'
-import { ENCODINGS, isEncoding } from './encodings.ts'
+import { decodeText, type FileStart } from '../../../../system/formats/decode-text.ts'
+import { type Encoding, ENCODINGS, isEncoding } from '../../../../system/formats/encodings.ts'
 import { RawText } from './raw-text.tsx'
 
 const TextTableView = pageLater(
@@ -51,16 +51,11 @@ export function TextFile({ path, name }: Named): ReactNode {
   const most = ['notebook', 'page'].includes(chooseView(name)) ? DOCUMENT_BYTES : TEXT_BYTES
   const query = useFileQuery(path, 'text', async (readPart) => {
     const { bytes, size } = await readPart({ from: 0, most })
-    const start = { bytes, isWhole: bytes.length === size }
-    return { start, size, detected: detectEncoding(start) }
+    return { start: { bytes, isWhole: bytes.length === size }, size }
   })
   if (query.data === undefined) return <NotLoaded query={query} />
-  const { start, size, detected } = query.data
-  if (size === 0) return <Text c="dimmed">This file is empty.</Text>
-  if (detected === null) {
-    return <Text>This file is not text. Download it to open it in another program.</Text>
-  }
-  return <Decoded path={path} name={name} start={start} size={size} detected={detected} />
+  if (query.data.size === 0) return <Text c="dimmed">This file is empty.</Text>
+  return <Decoded path={path} name={name} {...query.data} />
 }
 
 function Decoded({
@@ -68,18 +63,38 @@ function Decoded({
   name,
   start,
   size,
-  detected,
-}: Named & { start: FileStart; size: number; detected: Detected }): ReactNode {
+}: Named & { start: FileStart; size: number }): ReactNode {
   const forms = formsOf(name, start)
   const [form, setForm] = useState(forms[0])
-  const [encoding, setEncoding] = useState(detected.encoding)
+  const [chosen, setChosen] = useState<Encoding>()
   const decoded = useMemo(
-    () => ({ ...decodeText(start, encoding), isWhole: start.isWhole }),
-    [start, encoding],
+    () => ({ ...decodeText(start, chosen), isWhole: start.isWhole }),
+    [start, chosen],
   )
+  const { encoding } = decoded
+  const encodingField = (
+    <NativeSelect
+      key="encoding"
+      label="Encoding"
+      data={ENCODING_CHOICES}
+      value={encoding}
+      onChange={({ currentTarget: { value } }) => isEncoding(value) && setChosen(value)}
+    />
+  )
+  if (!decoded.isText) {
+    return (
+      <div className={styles['viewer']}>
+        {encodingField}
+        <Text className={styles['content']}>
+          This file is not text. Download it to open it in another program, or choose another
+          encoding, such as UTF-16 LE.
+        </Text>
+      </div>
+    )
+  }
   const notes = [
-    detected.isGuess &&
-      encoding === detected.encoding &&
+    chosen === undefined &&
+      !encoding.startsWith('utf') &&
       `This file is not UTF-8, so the page assumes ${ENCODINGS[encoding].name}. If letters look wrong, choose another encoding.`,
     decoded.problem,
     !start.isWhole &&
@@ -95,14 +110,7 @@ function Decoded({
           onChange={({ currentTarget: { value } }) => setForm(forms.find((each) => each === value))}
         />
       )}
-      {form !== 'notebook' && (
-        <NativeSelect
-          label="Encoding"
-          data={ENCODING_CHOICES}
-          value={encoding}
-          onChange={({ currentTarget: { value } }) => isEncoding(value) && setEncoding(value)}
-        />
-      )}
+      {form !== 'notebook' && encodingField}
       <Suspense fallback={<Placeholder />}>
         {form === 'table' ? (
           <TextTableView start={decoded} extension={extensionOf(name)} notes={notes} />

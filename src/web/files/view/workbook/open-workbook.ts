@@ -5,7 +5,7 @@ import { type Archive, openArchive } from './zip-archive.ts'
 
 const MAX_SHEETS = 1000
 
-/** What all sheets of an xlsx file share. */
+/** What all sheets of an xlsx file share. Libraries for browsers need the whole file, and we load only the shown rows. */
 export interface Workbook {
   readonly archive: Archive
   readonly sheets: readonly Sheet[]

@@ -1,5 +1,5 @@
 import { Parser } from 'saxen'
-import { formatBytes } from '../../../format/format-usage.ts'
+import { formatBytes } from '../../../../system/formats/format-usage.ts'
 import { MIB, UnreadableFile } from '../ranged-file.ts'
 import type { Archive } from './zip-archive.ts'
 

@@ -1,5 +1,5 @@
 import { Inflate } from 'fflate'
-import { formatBytes } from '../../../format/format-usage.ts'
+import { formatBytes } from '../../../../system/formats/format-usage.ts'
 import { MIB, type RangedFile, UnreadableFile } from '../ranged-file.ts'
 
 /** The limit counts the bytes that really come out, because an archive can state any size. */

@@ -1,4 +1,4 @@
-/** Limits how many tasks run at the same time. Others wait in order of arrival. */
+/** Limits how many tasks run at the same time. Others wait in order of arrival, and unlike with p-limit they can give up. */
 export class Semaphore {
   readonly #atOnce: number
   readonly #waiting = new Set<() => void>()

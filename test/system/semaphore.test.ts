@@ -1,5 +1,5 @@
 import t from 'tap'
-import { Semaphore } from '../../../src/launcher/service/semaphore.ts'
+import { Semaphore } from '../../src/system/semaphore.ts'
 
 /** Returns a task that runs until `finish` is called. */
 function work(): { run: () => Promise<void>; begun: () => boolean; finish: () => void } {

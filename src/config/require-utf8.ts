@@ -7,7 +7,7 @@ interface NotText {
 }
 
 /** Decodes a text file in UTF-8, with or without a byte-order mark. Other encodings are refused, not guessed. */
-export function decodeText(bytes: Buffer): string | NotText {
+export function requireUtf8(bytes: Buffer): string | NotText {
   if (isUtf16(bytes)) return { line: 1, says: 'is saved as UTF-16; save it as UTF-8' }
   if (isUtf8(bytes)) return new TextDecoder().decode(bytes)
   // No character of several bytes in UTF-8 contains the byte of a line break, so latin1 keeps the lines.

@@ -1,4 +1,4 @@
-import { formatCount } from '../../system/formats/format-count.ts'
+import { formatCount } from './format-count.ts'
 
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'] as const
 

@@ -1,4 +1,0 @@
-/** Returns a number with its noun, such as "1 row" or "1,000 rows". */
-export function counted(count: number, noun: string): string {
-  return `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`
-}
