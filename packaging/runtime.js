@@ -8,9 +8,9 @@ import { transformSync } from 'esbuild'
 const STARTS = [
   'credentials/keep-fresh.sh',
   'ides/apps/app.sh',
-  'ides/environments/terminal/bashrc.sh',
-  'ides/environments/terminal/enter.sh',
-  'ides/environments/trust-command.sh',
+  'environments/terminal/bashrc.sh',
+  'environments/terminal/enter.sh',
+  'environments/trust-command.sh',
   'ides/jupyter/atelier_history',
   'ides/jupyter/atelier_jupyter',
   'ides/jupyter/atelier_output',

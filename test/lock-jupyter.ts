@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { TEST_CACHE } from './fixtures/cache.ts'
-import { TEMPLATE_PACKAGES } from '../src/ides/environments/python/environment-template.ts'
+import { TEMPLATE_PACKAGES } from '../src/ides/jupyter/environment-template.ts'
 import { JUPYTER_PACKAGES, TESTED_VERSIONS } from '../src/ides/jupyter/jupyter-packages.ts'
 
 const uv = `${TEST_CACHE}/ides/jupyter/venv/bin/uv`

@@ -1,6 +1,6 @@
 import type { BuiltInIde } from '../config/ide-names.ts'
 import type { ChosenApp } from './apps/chosen-app.ts'
-import type { ChosenVersions, LanguagePaths } from './environments/language-version.ts'
+import type { EnvironmentContext } from '../environments/environment-values.ts'
 
 /**
  * The command line program of Atelier, for use in sessions: absolute paths, or `$NAME` for the value of an environment
@@ -13,7 +13,7 @@ export interface OwnProgram {
 }
 
 /** What an IDE needs to build its command. */
-export interface IdeContext {
+export interface IdeContext extends EnvironmentContext {
   readonly sessionId: string
   /** The path of the session without a trailing slash: `/s/<id>`. */
   readonly prefix: string
@@ -22,29 +22,14 @@ export interface IdeContext {
   readonly folder?: string | null
   /** The secret of the session. It may appear in the environment, but never in an argument. */
   readonly secret: string
-  /** The chosen versions of Python and R, if any. */
-  readonly versions?: ChosenVersions
   /** The program behind the command `atelier` in terminals; undefined if there is no such command. */
   readonly program?: OwnProgram
   /** True if the session waits for SSH connections, which needs `program`. Nodes decide which users may connect. */
   readonly offersSsh?: boolean
-  /**
-   * Jupyter's build, by the path that updates keep. It has the template of personal Python environments. Undefined if
-   * sessions get no personal environment.
-   */
-  readonly jupyterBuild?: string
   /** The folder in which Atelier installs IDEs. Sessions repair files in the home that name a removed build there. */
   readonly idesDirectory?: string
   /** The directory of team folders. Sessions link those of their user in ~/teams. */
   readonly teamsDirectory?: string | undefined
-  /** The configured places of R, among which a project finds its version. */
-  readonly rPaths?: LanguagePaths | undefined
-  /** The RStudio Server that the configuration names. Sessions and jobs use its Quarto. */
-  readonly rserver?: string | undefined
-  /** The URLs of the site's package repositories. */
-  readonly repositories?:
-    | { readonly r?: string | undefined; readonly python?: string | undefined }
-    | undefined
   /** The app of the site that the session runs. */
   readonly app?: ChosenApp | undefined
   /** The URL at which browsers reach the cluster, if configured. */

@@ -30,7 +30,7 @@ import {
   type LanguageVersion,
   parseVersions,
   RSERVER_MARK,
-} from './environments/language-version.ts'
+} from '../environments/language-version.ts'
 import { parseServerVersion } from './rstudio/server-installation.ts'
 import { newestR, problemWithR, problemWithServer, R_LIBRARY } from './rstudio/usable-r.ts'
 

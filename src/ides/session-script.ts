@@ -5,7 +5,7 @@ import {
   type ShellValues,
   withValues,
 } from '../system/program-text.ts'
-import { environmentValues, repositoryValues } from './environments/environment-values.ts'
+import { environmentValues, repositoryValues } from '../environments/environment-values.ts'
 import type { IdeContext } from './ide.ts'
 import { OWN_RUNTIME } from './runtime/own-runtime.ts'
 

@@ -1,19 +1,19 @@
 # shellcheck shell=sh
 # The beginning of the script of each IDE, and functions for the rest. session-script.ts describes the given values.
-. "$ATELIER_RUNTIME/ides/environments/user-variables.sh"
+. "$ATELIER_RUNTIME/environments/user-variables.sh"
 . "$ATELIER_RUNTIME/ides/repair-home.sh"
 set -eu
-. "$ATELIER_RUNTIME/ides/environments/terminal/login-shell.sh"
-. "$ATELIER_RUNTIME/ides/environments/chosen-programs.sh"
-. "$ATELIER_RUNTIME/ides/environments/python/python-environment.sh"
-. "$ATELIER_RUNTIME/ides/environments/python/container-python.sh"
-. "$ATELIER_RUNTIME/ides/environments/remembered-environments.sh"
-. "$ATELIER_RUNTIME/ides/environments/used-programs.sh"
-. "$ATELIER_RUNTIME/ides/environments/r/r-library.sh"
-. "$ATELIER_RUNTIME/ides/environments/repositories.sh"
-. "$ATELIER_RUNTIME/ides/environments/r/shared-renv.sh"
-. "$ATELIER_RUNTIME/ides/environments/lent-quarto.sh"
-. "$ATELIER_RUNTIME/ides/environments/lasting-commands.sh"
+. "$ATELIER_RUNTIME/environments/terminal/login-shell.sh"
+. "$ATELIER_RUNTIME/environments/chosen-programs.sh"
+. "$ATELIER_RUNTIME/environments/python/python-environment.sh"
+. "$ATELIER_RUNTIME/environments/python/container-python.sh"
+. "$ATELIER_RUNTIME/environments/remembered-environments.sh"
+. "$ATELIER_RUNTIME/environments/used-programs.sh"
+. "$ATELIER_RUNTIME/environments/r/r-library.sh"
+. "$ATELIER_RUNTIME/environments/repositories.sh"
+. "$ATELIER_RUNTIME/environments/r/shared-renv.sh"
+. "$ATELIER_RUNTIME/environments/lent-quarto.sh"
+. "$ATELIER_RUNTIME/environments/lasting-commands.sh"
 . "$ATELIER_RUNTIME/ides/ssh/offer-ssh.sh"
 . "$ATELIER_RUNTIME/ides/team-links.sh"
 . "$ATELIER_RUNTIME/launcher/plugins/kit/start/hidden-path.sh"
@@ -83,9 +83,9 @@ enter_session_environment() {
   # The startup files of a terminal would otherwise hide the programs of modules and of an image.
   ATELIER_PATH=${PATH%"$login"}${ATELIER_MODULE_PATH:-}${ATELIER_IMAGE_PATH:+$ATELIER_IMAGE_PATH:}
   export PATH ATELIER_PATH
-  offer_program enter ides/environments/terminal/enter.sh
-  offer_program bashrc ides/environments/terminal/bashrc.sh
-  offer_program trust ides/environments/trust-command.sh
+  offer_program enter environments/terminal/enter.sh
+  offer_program bashrc environments/terminal/bashrc.sh
+  offer_program trust environments/trust-command.sh
   separate_multiplexers
   if [ "$1" != kernel ]; then activate_conda terminal; fi
   # The node reads these lines from the log, and expects them in one piece.
@@ -120,7 +120,7 @@ add_git_command() {
   if [ -z "${ATELIER_SHARED_UID:-}" ] || [ -z "$GIVEN_MAIN" ] || ! program=$(command -v git); then return 0; fi
   {
     printf '#!/bin/sh\nset -- %s "$@"\n' "$(quoted "$program")"
-    cat "$ATELIER_RUNTIME/ides/environments/shared-uid-git.sh"
+    cat "$ATELIER_RUNTIME/environments/shared-uid-git.sh"
   } >"$ATELIER_DIRECTORY/bin/git"
   chmod 700 "$ATELIER_DIRECTORY/bin/git"
 }

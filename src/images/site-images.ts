@@ -1,5 +1,5 @@
 import { AtelierError } from '../errors.ts'
-import { DEFAULT_ID } from '../ides/environments/language-version.ts'
+import { DEFAULT_ID } from '../environments/language-version.ts'
 import {
   formatImageReference,
   type ImageStatus,

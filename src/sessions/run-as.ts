@@ -3,7 +3,7 @@ import { endJob } from '../launcher/end-job.ts'
 import { FULL_DISK_TAG } from '../launcher/service/job.ts'
 import type { Launcher } from '../launcher/service/launcher.ts'
 import type { Need } from './helper/next-helper-step.ts'
-import type { RunAs } from '../ides/environments/versions.ts'
+import type { RunAs } from '../environments/versions.ts'
 
 const LIMIT_MS = 60_000
 /** Maximum number of characters; even the longest list of versions is much shorter. */

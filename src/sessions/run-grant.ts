@@ -1,6 +1,6 @@
 import type { IdeName } from '../config/ide-names.ts'
 import type { ChosenApp } from '../ides/apps/chosen-app.ts'
-import type { Versions, RequestedVersions } from '../ides/environments/versions.ts'
+import type { Versions, RequestedVersions } from '../environments/versions.ts'
 import type { Ide } from '../ides/ide.ts'
 import { isSshOnly } from '../ides/ssh/ssh-only.ts'
 import type { SiteImages } from '../images/site-images.ts'

@@ -3,12 +3,8 @@ import { withOptions } from '../launcher/cluster-options.ts'
 import { endJob, type Ending } from '../launcher/end-job.ts'
 import type { SiteImages } from '../images/site-images.ts'
 import type { Ide, OwnProgram } from '../ides/ide.ts'
-import {
-  parseUsedPrograms,
-  SESSION_MARK,
-  type UsedProgram,
-} from '../ides/environments/used-programs.ts'
-import type { Versions } from '../ides/environments/versions.ts'
+import { parseUsedPrograms, SESSION_MARK, type UsedProgram } from '../environments/used-programs.ts'
+import type { Versions } from '../environments/versions.ts'
 import { isFinalStatus, type Job, type JobSpec, STATE_FIELDS } from '../launcher/service/job.ts'
 import type { Launcher } from '../launcher/service/launcher.ts'
 import type { RowCopies } from '../launcher/row-copies.ts'

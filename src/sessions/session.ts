@@ -1,7 +1,7 @@
 import type { ClusterOptions } from '../launcher/cluster-options.ts'
 import type { IdeName } from '../config/ide-names.ts'
 import type { ChosenApp } from '../ides/apps/chosen-app.ts'
-import type { UsedProgram } from '../ides/environments/used-programs.ts'
+import type { UsedProgram } from '../environments/used-programs.ts'
 import type { KeptActive } from './idle/busy-cause.ts'
 
 /**

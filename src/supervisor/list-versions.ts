@@ -1,11 +1,11 @@
 import { execa } from 'execa'
 import { findAccount, SESSION_ACCOUNT } from '../system/accounts/accounts.ts'
 import type { Config } from '../config.ts'
-import { versionJson, versionLines } from '../ides/environments/language-version.ts'
+import { versionJson, versionLines } from '../environments/language-version.ts'
 import { createLog } from '../log.ts'
 import { configuredIdes } from '../ides/ides.ts'
-import { versionPaths } from '../ides/environments/versions.ts'
-import { versionsScript } from '../ides/environments/versions-script.ts'
+import { versionPaths } from '../ides/version-paths.ts'
+import { versionsScript } from '../environments/versions-script.ts'
 
 /** The PATH with which a session starts. */
 const JOB_PATH = '/usr/local/bin:/usr/bin:/bin'

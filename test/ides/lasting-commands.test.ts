@@ -8,7 +8,7 @@ const ATELIER_RUNTIME = join(OWN_RUNTIME.parent, OWN_RUNTIME.id)
 
 /** Runs a script in a session whose command R prints this version. */
 async function inSession(HOME: string, version: string, script: string): Promise<string> {
-  const start = `set -eu; . "$ATELIER_RUNTIME/ides/environments/lasting-commands.sh"
+  const start = `set -eu; . "$ATELIER_RUNTIME/environments/lasting-commands.sh"
     tell() { echo "$1"; }; sbatch() { :; }
     ATELIER_DIRECTORY=$(mktemp -d -p ~); bin=$ATELIER_DIRECTORY/bin; mkdir "$bin"; PATH=$bin:$PATH:$bin
     echo 'echo ${version}' >"$bin/R"; chmod +x "$bin/R"

@@ -12,7 +12,7 @@ import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import type { IdeContext } from '../../src/ides/ide.ts'
 import { jupyterScript } from '../../src/ides/jupyter/jupyter-script.ts'
-import type { ChosenVersions } from '../../src/ides/environments/language-version.ts'
+import type { ChosenVersions } from '../../src/environments/language-version.ts'
 import { vscodeScript } from '../../src/ides/vscode/vscode-script.ts'
 import { printer } from './fixtures/build.ts'
 

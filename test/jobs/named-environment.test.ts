@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import type { LanguageVersion } from '../../src/ides/environments/language-version.ts'
+import type { LanguageVersion } from '../../src/environments/language-version.ts'
 import {
   type EnvironmentDeps,
   expectedPrograms,

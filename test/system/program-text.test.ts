@@ -19,9 +19,9 @@ t.test('a program contains each included file once, and no comments', async (t) 
 
 t.test('a program as text does what it does as a file with the runtime', async (t) => {
   const lines = [
-    '. "$ATELIER_RUNTIME/ides/environments/module-lines.sh"',
+    '. "$ATELIER_RUNTIME/environments/module-lines.sh"',
     `print_module_lines "it's" | grep -v '^#'`,
-    'bash "$ATELIER_RUNTIME/ides/environments/conda/activate-conda.sh" "$PWD"',
+    'bash "$ATELIER_RUNTIME/environments/conda/activate-conda.sh" "$PWD"',
   ]
   const state = '{"env_vars":{"CHOSEN":"yes"}}'
   const cwd = t.testdir({ 'main.sh': lines.join('\n'), 'conda-meta': { state } })

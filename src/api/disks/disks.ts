@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { RunAs } from '../../ides/environments/versions.ts'
+import type { RunAs } from '../../environments/versions.ts'
 import type { Api } from '../api.ts'
 import type { diskReadings } from '../../files/disks/disk-readings.ts'
 import { diskUse } from '../../files/disks/disk-use.ts'

@@ -1,5 +1,5 @@
 import type { Script } from '../../files/protocol.ts'
-import type { RunAs } from '../../ides/environments/versions.ts'
+import type { RunAs } from '../../environments/versions.ts'
 import { collectPrinted, type ScriptKind } from '../../sessions/run-as.ts'
 import { type FileServers, filesUnavailable } from './file-servers.ts'
 

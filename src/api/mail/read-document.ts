@@ -2,7 +2,7 @@ import { basename } from 'node:path'
 import type { Audit } from '../../audit/audit-event.ts'
 import type { ReadDocument } from '../../deliveries/mail/deliver-mail.ts'
 import type { Attachment } from '../../deliveries/mail/smtp.ts'
-import type { RunAs } from '../../ides/environments/versions.ts'
+import type { RunAs } from '../../environments/versions.ts'
 import {
   findReaderFiles,
   MAX_READER_FILES,

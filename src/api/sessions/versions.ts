@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { versionJson } from '../../ides/environments/language-version.ts'
-import type { Versions } from '../../ides/environments/versions.ts'
+import { versionJson } from '../../environments/language-version.ts'
+import type { Versions } from '../../environments/versions.ts'
 import { optionalText, textList, trueOrMissing } from '../response-fields.ts'
 import type { Api } from '../api.ts'
 import { queryFlag } from '../request-fields.ts'

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import { Command } from 'commander'
-import type { Rebuild } from '../../ides/environments/python/rebuild-venv.ts'
+import type { Rebuild } from '../../environments/python/rebuild-venv.ts'
 import type { CliContext } from '../context.ts'
 import { describe, type JsonOption, withJson } from '../describe.ts'
 import { CommandFailure, describeError } from '../failure.ts'
@@ -23,7 +23,7 @@ export function ideEnvironmentCommand(context: CliContext): Command {
 }
 
 async function rebuild(context: CliContext, folder: string, options: Options): Promise<void> {
-  const { rebuildVenv } = await import('../../ides/environments/python/rebuild-venv.ts')
+  const { rebuildVenv } = await import('../../environments/python/rebuild-venv.ts')
   const rebuilt = await rebuildVenv({
     ...options,
     folder,

@@ -1,6 +1,6 @@
 import { Command } from 'commander'
 import { z } from 'zod'
-import { versionLines } from '../../ides/environments/language-version.ts'
+import { versionLines } from '../../environments/language-version.ts'
 import { connect, CONNECT_HELP, namedAtelier } from '../client/connect.ts'
 import { readConfig, withConfig, type ConfigOptions } from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'

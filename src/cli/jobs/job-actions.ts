@@ -1,5 +1,5 @@
 import { jobOutcome } from '../../jobs/job-outcome.ts'
-import { parseUsedPrograms, SESSION_MARK } from '../../ides/environments/used-programs.ts'
+import { parseUsedPrograms, SESSION_MARK } from '../../environments/used-programs.ts'
 import { formatTime } from '../../system/formats/format-time.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import type { CliContext } from '../context.ts'

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { programTitle, type UsedProgram } from '../../ides/environments/used-programs.ts'
+import { programTitle, type UsedProgram } from '../../environments/used-programs.ts'
 import type { ApiClient } from '../client/api-client.ts'
 
 const programsResponse = z.object({

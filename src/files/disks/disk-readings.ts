@@ -1,5 +1,5 @@
 import type { diskStore } from '../../database/stores/files/disk-store.ts'
-import type { RunAs } from '../../ides/environments/versions.ts'
+import type { RunAs } from '../../environments/versions.ts'
 import type { Log } from '../../log.ts'
 import { diskScript, type DiskUse, isStuckInTeams, parseDiskUse } from './disk-use.ts'
 import { diskWarning, teamWarnings } from './disk-warnings.ts'

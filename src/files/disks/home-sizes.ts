@@ -1,4 +1,4 @@
-import type { RunAs } from '../../ides/environments/versions.ts'
+import type { RunAs } from '../../environments/versions.ts'
 import type { Log } from '../../log.ts'
 import { type DiskUse, homeSizeScript, parseDiskUse } from './disk-use.ts'
 

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Loads the modules of an app and becomes its command. The front does without them, because they could break Node.
-. "$ATELIER_RUNTIME/ides/environments/load-module.sh"
+. "$ATELIER_RUNTIME/environments/load-module.sh"
 # shellcheck source=/dev/null
 . "$ATELIER_DIRECTORY/values"
 

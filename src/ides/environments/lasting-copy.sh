@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # sbatch and srun pass the variables of a session on to other hosts, and to jobs that outlive it. So the few small files that
 # these variables name are in the home. Each folder there is named after its content and never changes, so all runs share it.
+# RStudio's front names this path, and may come from a host's installation of another release. So the file cannot move.
 
 # Prints a checksum of the folder $1. Fails for an empty file, which another task of the same array is just writing.
 atelier_checksum() (

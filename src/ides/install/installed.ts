@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { z } from 'zod'
 import type { BuiltInIde } from '../../config/ide-names.ts'
 import { ownCommand } from '../../system/own-command.ts'
-import { lostPython } from '../environments/python/venv.ts'
+import { lostPython } from '../../environments/python/venv.ts'
 import type { Program } from '../ide.ts'
 
 /** IDEs that are installed together. JupyterLab and Jupyter Notebook share a Python environment. */

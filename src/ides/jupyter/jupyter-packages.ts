@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { TEMPLATE_PACKAGES } from '../environments/python/environment-template.ts'
+import { TEMPLATE_PACKAGES } from './environment-template.ts'
 import type { CommandFailed } from '../install/command.ts'
 import { InstallError, knownMishap } from '../install/error.ts'
 import type { JupyterChoice } from '../install/options.ts'

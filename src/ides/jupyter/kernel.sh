@@ -1,14 +1,14 @@
 # shellcheck shell=sh
 # Starts a kernel of a session in the folder of its notebook. $1 is `python` or `r`. $2 is the environment, or empty for that
 # of the notebook. The kernel's own arguments follow.
-. "$ATELIER_RUNTIME/ides/environments/user-variables.sh"
+. "$ATELIER_RUNTIME/environments/user-variables.sh"
 # shellcheck source=/dev/null
 . "$ATELIER_DIRECTORY/values"
 set -eu
-. "$ATELIER_RUNTIME/ides/environments/python/python-environment.sh"
-. "$ATELIER_RUNTIME/ides/environments/r/shared-renv.sh"
-. "$ATELIER_RUNTIME/ides/environments/lasting-commands.sh"
-. "$ATELIER_RUNTIME/ides/environments/yield-memory.sh"
+. "$ATELIER_RUNTIME/environments/python/python-environment.sh"
+. "$ATELIER_RUNTIME/environments/r/shared-renv.sh"
+. "$ATELIER_RUNTIME/environments/lasting-commands.sh"
+. "$ATELIER_RUNTIME/environments/yield-memory.sh"
 . "$ATELIER_RUNTIME/ides/jupyter/server-variables.sh"
 tell() { printf '%s\n' "$1" >&2; }
 home=$GIVEN_HOME

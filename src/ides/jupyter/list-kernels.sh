@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Writes a kernel for each known environment into the session's folder, and removes the others. In its description,
 # `metadata.atelier.prefix` is the path of the environment. kernels.ts gives the values.
-. "$ATELIER_RUNTIME/ides/environments/python/lost-python.sh"
+. "$ATELIER_RUNTIME/environments/python/lost-python.sh"
 # shellcheck source=/dev/null
 . "$ATELIER_DIRECTORY/values"
 home=$GIVEN_HOME

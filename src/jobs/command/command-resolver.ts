@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import type { Ides } from '../../ides/ides.ts'
-import type { Versions } from '../../ides/environments/versions.ts'
+import type { Versions } from '../../environments/versions.ts'
 import type { AllowedCommands } from '../requests/allowed-commands.ts'
 import { type CommandedJob, jobCommand, type JobCommand } from './job-command.ts'
 import type { JobTexts } from '../requests/submitted-text.ts'

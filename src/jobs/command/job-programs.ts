@@ -1,6 +1,6 @@
 import { asAtelierError } from '../../errors.ts'
 import type { Need } from '../../sessions/helper/next-helper-step.ts'
-import { parseUsedPrograms, type UsedProgram } from '../../ides/environments/used-programs.ts'
+import { parseUsedPrograms, type UsedProgram } from '../../environments/used-programs.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
 
 // A job notes its Python and R in a file in the home directory. Its output belongs to the user's program, and it has no

@@ -4,7 +4,7 @@ import {
   environmentValues,
   repositoryValues,
   rscriptOf,
-} from '../../ides/environments/environment-values.ts'
+} from '../../environments/environment-values.ts'
 import type { Program } from '../../ides/ide.ts'
 import { programText, type ShellValues, withValues } from '../../system/program-text.ts'
 import { HEAD_BYTES } from '../batch/directives.ts'

@@ -1,6 +1,6 @@
 import { basename, dirname, resolve } from 'node:path'
 import { AtelierError } from '../../errors.ts'
-import type { RunAs } from '../../ides/environments/versions.ts'
+import type { RunAs } from '../../environments/versions.ts'
 import { programText, shellWords, withValues } from '../../system/program-text.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
 

@@ -3,10 +3,10 @@ import { z } from 'zod'
 import {
   type EnvironmentContext,
   environmentValues,
-} from '../../ides/environments/environment-values.ts'
-import type { ChosenVersions } from '../../ides/environments/language-version.ts'
-import { parseUsedPrograms, type UsedProgram } from '../../ides/environments/used-programs.ts'
-import type { RunAs, Versions } from '../../ides/environments/versions.ts'
+} from '../../environments/environment-values.ts'
+import type { ChosenVersions } from '../../environments/language-version.ts'
+import { parseUsedPrograms, type UsedProgram } from '../../environments/used-programs.ts'
+import type { RunAs, Versions } from '../../environments/versions.ts'
 import { tryJson } from '../../system/fallbacks.ts'
 import { programText, withValues } from '../../system/program-text.ts'
 import { warningsIn } from '../output/job-warnings.ts'

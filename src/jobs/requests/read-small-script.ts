@@ -1,4 +1,4 @@
-import type { RunAs } from '../../ides/environments/versions.ts'
+import type { RunAs } from '../../environments/versions.ts'
 import { TEXT_BYTES } from './submitted-text.ts'
 
 const PRINT_FILE = `[ -f "$ATELIER_FILE" ] && [ "$(wc -c <"$ATELIER_FILE")" -le ${TEXT_BYTES} ] &&

@@ -1,6 +1,6 @@
 import { AtelierError } from '../../errors.ts'
-import { DEFAULT_ID } from '../../ides/environments/language-version.ts'
-import { parseUsedPrograms } from '../../ides/environments/used-programs.ts'
+import { DEFAULT_ID } from '../../environments/language-version.ts'
+import { parseUsedPrograms } from '../../environments/used-programs.ts'
 import {
   readAccountEnvironment,
   type EnvironmentDeps,

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
 # Finds the Python environment of a job whose user has chosen no Python. Jobs and their previews share this file.
 # shellcheck disable=SC2034,SC2154
-. ../../ides/environments/python/python-environment.sh
-. ../../ides/environments/python/known-environments.sh
+. ../../environments/python/python-environment.sh
+. ../../environments/python/known-environments.sh
 
 # Set if the notebook, or the job's choice of a kernel, names `environment`.
 is_named=

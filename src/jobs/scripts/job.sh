@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # The beginning of the scripts that run the files of jobs, and functions for the rest. $1 is the file, followed by its
 # arguments. The scripts exit with the status of the program that they run. job-scripts.ts gives the values.
-. ../../ides/environments/user-variables.sh
+. ../../environments/user-variables.sh
 set -eu
 
 . ./messages.sh
@@ -10,16 +10,16 @@ if [ ! -e "$1" ] && problem=$(atelier_explain_hidden_path "$1"); then give_up 12
 . ./submitted-text.sh
 . ./check-directives.sh
 
-. ../../ides/environments/terminal/login-shell.sh
-. ../../ides/environments/chosen-programs.sh
-. ../../ides/environments/python/python-environment.sh
-. ../../ides/environments/python/container-python.sh
-. ../../ides/environments/python/known-environments.sh
-. ../../ides/environments/used-programs.sh
-. ../../ides/environments/lent-quarto.sh
-. ../../ides/environments/lasting-commands.sh
-. ../../ides/environments/repositories.sh
-. ../../ides/environments/r/shared-renv.sh
+. ../../environments/terminal/login-shell.sh
+. ../../environments/chosen-programs.sh
+. ../../environments/python/python-environment.sh
+. ../../environments/python/container-python.sh
+. ../../environments/python/known-environments.sh
+. ../../environments/used-programs.sh
+. ../../environments/lent-quarto.sh
+. ../../environments/lasting-commands.sh
+. ../../environments/repositories.sh
+. ../../environments/r/shared-renv.sh
 . ./folder-environment.sh
 . ./schedule-environment.sh
 

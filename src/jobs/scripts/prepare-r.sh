@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Prepares R for a job. R reads .Rprofile and .Renviron only in the folder where it starts.
 # shellcheck disable=SC2154
-. ../../ides/environments/r/r-library.sh
+. ../../environments/r/r-library.sh
 
 # Sets `at` to the nearest folder, from the current one up, that has a file with the pattern $1. Fails if there is none.
 find_above() {

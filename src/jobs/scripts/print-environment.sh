@@ -4,7 +4,7 @@
 . ./messages.sh
 . ./first-line.sh
 . ./folder-environment.sh
-. ../../ides/environments/used-programs.sh
+. ../../environments/used-programs.sh
 home=$HOME
 exec 2>&1
 

@@ -1,5 +1,5 @@
 // Schedules, links and trust name a team by its path, so a deleted team leaves a record that reserves the name. It is a
-// file, because ides/environments/trust.sh reads its first line, and because it must outlast a lost database.
+// file, because environments/trust.sh reads its first line, and because it must outlast a lost database.
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import type { TeamWork } from '../../launcher/service/team-folders.ts'

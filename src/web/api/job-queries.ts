@@ -9,7 +9,7 @@ import {
 import { isFinalJob } from '../../jobs/workbench-job.ts'
 import { JOB_KEYS } from './job-cache.ts'
 import type { JobTask } from '../../launcher/service/job.ts'
-import type { UsedProgram } from '../../ides/environments/used-programs.ts'
+import type { UsedProgram } from '../../environments/used-programs.ts'
 import type { JobView, UsageSample } from './job-view.ts'
 import { useServices } from './services.tsx'
 import { newerOf } from './session-list.ts'

@@ -7,7 +7,7 @@ import {
 } from '@tanstack/react-query'
 import type { ClusterChoice } from '../../sessions/cluster-choices.ts'
 import type { IdeStatus } from '../../ides/ide.ts'
-import type { VersionView } from '../../ides/environments/language-version.ts'
+import type { VersionView } from '../../environments/language-version.ts'
 import { isFinal } from '../../sessions/session.ts'
 import type { Profile } from '../../sessions/chosen-resources.ts'
 import type { Api } from './api.ts'

@@ -1,6 +1,6 @@
 import { Text } from '@mantine/core'
 import type { ReactNode } from 'react'
-import { programTitle } from '../../ides/environments/used-programs.ts'
+import { programTitle } from '../../environments/used-programs.ts'
 import { keptActive } from '../../sessions/idle/busy-cause.ts'
 import { isFinal } from '../../sessions/session.ts'
 import type { SessionView } from '../api/session-view.ts'

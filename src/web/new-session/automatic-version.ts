@@ -1,4 +1,4 @@
-import type { Language, VersionView } from '../../ides/environments/language-version.ts'
+import type { Language, VersionView } from '../../environments/language-version.ts'
 
 /** Where a session or job runs. */
 export interface VersionScope {

@@ -1,4 +1,4 @@
-import { type Language, type VersionView } from '../../ides/environments/language-version.ts'
+import { type Language, type VersionView } from '../../environments/language-version.ts'
 import type { IdeName } from '../../config/ide-names.ts'
 
 export interface VersionOption {

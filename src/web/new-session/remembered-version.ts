@@ -1,4 +1,4 @@
-import type { Language } from '../../ides/environments/language-version.ts'
+import type { Language } from '../../environments/language-version.ts'
 import type { Settings } from '../settings/settings.ts'
 import { storedText } from '../shell/storage.ts'
 

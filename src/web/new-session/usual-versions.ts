@@ -1,4 +1,4 @@
-import type { Language, VersionView } from '../../ides/environments/language-version.ts'
+import type { Language, VersionView } from '../../environments/language-version.ts'
 import type { IdeName } from '../../config/ide-names.ts'
 import { offeredVersions, usesLanguage } from './offered-versions.ts'
 

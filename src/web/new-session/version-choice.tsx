@@ -1,11 +1,7 @@
 import { Button, Group, Stack, Text } from '@mantine/core'
 import { IconRefresh } from '@tabler/icons-react'
 import { useState, type ReactNode } from 'react'
-import {
-  DEFAULT_ID,
-  type Language,
-  type VersionView,
-} from '../../ides/environments/language-version.ts'
+import { DEFAULT_ID, type Language, type VersionView } from '../../environments/language-version.ts'
 import { useRescan, useVersions } from '../api/queries.ts'
 import { useSettings } from '../settings/use-settings.ts'
 import { Hint } from '../shell/texts.ts'

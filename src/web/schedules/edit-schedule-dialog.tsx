@@ -1,6 +1,6 @@
 import { Button, Checkbox, Modal, Stack, TextInput } from '@mantine/core'
 import { useState, type FormEvent, type ReactNode } from 'react'
-import { DEFAULT_ID } from '../../ides/environments/language-version.ts'
+import { DEFAULT_ID } from '../../environments/language-version.ts'
 import { nameProblem } from '../home/name-problem.ts'
 import { JobFields } from '../jobs/new/job-fields.tsx'
 import styles from '../jobs/new/new-job.module.css'

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react'
 import { IDE_NAMES } from '../../config/ide-names.ts'
-import type { Language } from '../../ides/environments/language-version.ts'
+import type { Language } from '../../environments/language-version.ts'
 import { useVersions } from '../api/queries.ts'
 import { ideTitle } from '../ides/ide-title.ts'
 import { automaticLabel } from '../new-session/automatic-version.ts'

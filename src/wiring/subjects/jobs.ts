@@ -20,7 +20,7 @@ import { PostgresMailStore } from '../../database/stores/deliveries/mail-store.t
 import { PostgresJobRetention } from '../../database/stores/jobs/job-retention.ts'
 import { findUnmailedJobs } from '../../database/stores/jobs/unmailed-jobs.ts'
 import { PostgresJobTexts } from '../../database/stores/jobs/job-texts.ts'
-import type { Versions } from '../../ides/environments/versions.ts'
+import type { Versions } from '../../environments/versions.ts'
 import type { Ides } from '../../ides/ides.ts'
 import { CommandResolver } from '../../jobs/command/command-resolver.ts'
 import { expectedPrograms } from '../../jobs/requests/expected-programs.ts'

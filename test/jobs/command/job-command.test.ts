@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { Ides } from '../../../src/ides/ides.ts'
-import type { LanguageVersion } from '../../../src/ides/environments/language-version.ts'
+import type { LanguageVersion } from '../../../src/environments/language-version.ts'
 import { checkRequest } from '../../../src/jobs/requests/check-request.ts'
 import { CommandResolver } from '../../../src/jobs/command/command-resolver.ts'
 import { jobCommand, type JobContext } from '../../../src/jobs/command/job-command.ts'

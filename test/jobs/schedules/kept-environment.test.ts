@@ -1,5 +1,5 @@
 import t from 'tap'
-import { DEFAULT_ID } from '../../../src/ides/environments/language-version.ts'
+import { DEFAULT_ID } from '../../../src/environments/language-version.ts'
 import type { EnvironmentDeps } from '../../../src/jobs/requests/expected-programs.ts'
 import {
   changesEnvironment,

@@ -14,7 +14,7 @@ const TESTS = {
     'jobs/command/job-command.test.ts',
     'jobs/like-by-hand.test.ts',
   ],
-  'environments of Python and R': ['ides/environments', 'ides/lasting-commands.test.ts'],
+  'environments of Python and R': ['environments', 'ides/lasting-commands.test.ts'],
   'the start of IDEs': ['ides/runtime.test.ts', 'ides/scripts.test.ts', 'ides/real-ides.test.ts'],
   'accounts and logins': [
     'launcher/service/account-homes.test.ts',

@@ -1,5 +1,5 @@
 import t from 'tap'
-import type { VersionView } from '../../../src/ides/environments/language-version.ts'
+import type { VersionView } from '../../../src/environments/language-version.ts'
 import { automaticLabel } from '../../../src/web/new-session/automatic-version.ts'
 
 const version = (label: string, ...automaticIn: string[]): VersionView => ({

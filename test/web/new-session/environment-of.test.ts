@@ -1,5 +1,5 @@
 import t from 'tap'
-import type { VersionView } from '../../../src/ides/environments/language-version.ts'
+import type { VersionView } from '../../../src/environments/language-version.ts'
 import { environmentOf } from '../../../src/web/new-session/offered-versions.ts'
 
 const version = (id: string, folders?: readonly string[]): VersionView => ({

@@ -1,5 +1,5 @@
 import t from 'tap'
-import type { VersionView } from '../../../src/ides/environments/language-version.ts'
+import type { VersionView } from '../../../src/environments/language-version.ts'
 import { offeredVersions } from '../../../src/web/new-session/offered-versions.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 

@@ -1,5 +1,5 @@
 import t from 'tap'
-import type { VersionView } from '../../../src/ides/environments/language-version.ts'
+import type { VersionView } from '../../../src/environments/language-version.ts'
 import { usualVersions } from '../../../src/web/new-session/usual-versions.ts'
 
 const versions = ['3.11', '3.12'].map((id): VersionView => ({

@@ -17,7 +17,7 @@ if [ -e "$data/first-start" ]; then
 else
   rm -f -- "$ATELIER_DIRECTORY/untrusted"
 fi
-. ../../environments/user-variables.sh
+. ../../../environments/user-variables.sh
 . ./shared-project.sh
 
 cat "/proc/$$/stat" >"$data/process"

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
 # Decides how R starts in a folder that other accounts can change. An open project would run its startup files, its Python
 # and Git with the repository's configuration. So without the user's trust, the folder is only the working directory.
-. ../../environments/trust.sh
-. ../../environments/r/shared-renv.sh
+. ../../../environments/trust.sh
+. ../../../environments/r/shared-renv.sh
 home=$HOME
 notes=$RSTUDIO_DATA_HOME/projects_settings
 forget_project() { rm -f -- "$notes/next-session-project" "$notes/switch-to-project" "$notes/last-project-path"; }

@@ -3,7 +3,7 @@
 set -- "$1" "${DISPLAY:-}" "${XAUTHORITY:-$HOME/.Xauthority}"
 # shellcheck source=/dev/null
 . "$1"
-. ../../environments/yield-memory.sh
+. ../../../environments/yield-memory.sh
 # A forwarded display wins over that of the session.
 if [ -n "$2" ]; then export DISPLAY="$2" XAUTHORITY="$3"; fi
 # An image may lack the user's shell.
@@ -18,4 +18,4 @@ fi
 if [ ! -t 0 ]; then exec "$SHELL"; fi
 cd -- "$ATELIER_FOLDER" 2>/dev/null ||
   echo "atelier: The folder $ATELIER_FOLDER does not exist, or you cannot access it. This shell starts in $PWD." >&2
-. ../../environments/terminal/terminal-shell.sh
+. ../../../environments/terminal/terminal-shell.sh

@@ -1,6 +1,6 @@
 import { Modal, Skeleton, Stack } from '@mantine/core'
 import type { ComponentProps, ReactNode } from 'react'
-import { DEFAULT_ID } from '../../../ides/environments/language-version.ts'
+import { DEFAULT_ID } from '../../../environments/language-version.ts'
 import { useJob } from '../../api/job-queries.ts'
 import { useSession } from '../../api/queries.ts'
 import { LoadProblem } from '../../shell/load-problem.tsx'

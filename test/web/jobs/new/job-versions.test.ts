@@ -1,5 +1,5 @@
 import t from 'tap'
-import type { VersionView } from '../../../../src/ides/environments/language-version.ts'
+import type { VersionView } from '../../../../src/environments/language-version.ts'
 import { jobVersions } from '../../../../src/web/jobs/new/job-versions.ts'
 
 const version = (id: string, language: 'python' | 'r', kernel = false) =>
