@@ -1,7 +1,8 @@
 import type { IncomingMessage } from 'node:http'
 import type { Audit, AuditAction } from '../audit/audit-event.ts'
 import { HOUR_MS, Repeats } from '../audit/repeats.ts'
-import { isFinal, type Session } from '../sessions/session.ts'
+import { type Session } from '../sessions/session.ts'
+import { isFinal } from '../placement/session-state.ts'
 import type { Clients } from './clients.ts'
 import type { SignIn } from './credentials.ts'
 

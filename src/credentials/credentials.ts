@@ -14,7 +14,7 @@ import type { Run, RunKeys } from './run-keys.ts'
 import { runSetup } from './run-setup.ts'
 import { requireValues, type Variables } from '../jobs/requests/job-variables.ts'
 import { SETUP_VARIABLE } from '../sessions/ide-start.ts'
-import { siteVariables } from '../sessions/limits.ts'
+import { siteVariables } from '../placement/limits.ts'
 import type { Secrets } from './secrets/secrets.ts'
 
 export type NamedCredential = readonly [name: string, table: Config['credentials'][string]]

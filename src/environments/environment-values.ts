@@ -1,8 +1,12 @@
 import { dirname, join } from 'node:path'
 import { type ShellValues, shellWords } from '../system/program-text.ts'
 import { shellQuote } from '../system/shell-quote.ts'
-import { type ChosenVersions, isEnvironment, type LanguageVersion } from './language-version.ts'
-import type { LanguagePaths } from './versions-script.ts'
+import {
+  type ChosenVersions,
+  type LanguagePaths,
+  isEnvironment,
+  type LanguageVersion,
+} from './language-version.ts'
 
 const SYSTEM_FOLDERS = new Set(['/usr/local/bin', '/usr/bin', '/bin'])
 

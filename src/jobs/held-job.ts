@@ -1,6 +1,7 @@
-import type { GpuRequest, GpuWork } from '../sessions/gpu-pool.ts'
-import type { PlacedWork } from '../sessions/placement.ts'
-import { isFinal, type Session } from '../sessions/session.ts'
+import type { GpuRequest, GpuWork } from '../placement/gpu-pool.ts'
+import type { PlacedWork } from '../placement/placement.ts'
+import { type Session } from '../sessions/session.ts'
+import { isFinal } from '../placement/session-state.ts'
 import type { WorkbenchJob } from './workbench-job.ts'
 
 /** Converts a job to the form that placement counts, like a session. */

@@ -1,6 +1,6 @@
 import { isFinalStatus, JOB_STATUSES, type JobTask } from '../launcher/service/job.ts'
 import type { ClusterOptions } from '../launcher/cluster-options.ts'
-import type { SessionLimits } from '../sessions/session.ts'
+import type { SessionLimits } from '../placement/session-limits.ts'
 import type { Idempotency } from '../sessions/session-store.ts'
 import type { JobBatch } from './batch/job-batch.ts'
 import type { WebhookFormat } from '../deliveries/webhooks/chat-message.ts'

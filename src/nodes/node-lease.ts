@@ -6,7 +6,7 @@ import type { Log } from '../log.ts'
 import type { Task } from '../system/task.ts'
 import type { SessionCache } from '../sessions/session-cache.ts'
 import type { SessionStore } from '../sessions/session-store.ts'
-import { isFinal } from '../sessions/session.ts'
+import { isFinal } from '../placement/session-state.ts'
 import {
   type ClockReadTimes,
   clockAhead,

@@ -6,7 +6,8 @@ import type { RunningJobs } from '../jobs/running-jobs.ts'
 import type { WorkbenchJob } from '../jobs/workbench-job.ts'
 import type { ExternalClusters } from '../launcher/external-clusters.ts'
 import type { SessionCache } from '../sessions/session-cache.ts'
-import { isFinal, type Session } from '../sessions/session.ts'
+import { type Session } from '../sessions/session.ts'
+import { isFinal } from '../placement/session-state.ts'
 import {
   type DeadlineChange,
   type NodeRow,

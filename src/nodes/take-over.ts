@@ -5,9 +5,9 @@ import type { ExternalClusters } from '../launcher/external-clusters.ts'
 import type { Log } from '../log.ts'
 import type { Task } from '../system/task.ts'
 import type { SessionCache } from '../sessions/session-cache.ts'
-import { takesSessions } from '../sessions/placement-strategies.ts'
+import { takesSessions } from '../placement/placement-strategies.ts'
 import type { SessionStore } from '../sessions/session-store.ts'
-import { isFinal } from '../sessions/session.ts'
+import { isFinal } from '../placement/session-state.ts'
 import type { KnownNodes } from './known-nodes.ts'
 
 interface TakeOverDeps {

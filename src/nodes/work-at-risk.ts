@@ -1,6 +1,7 @@
 import type { NewMail } from '../deliveries/mail/mail.ts'
 import type { WorkbenchJob } from '../jobs/workbench-job.ts'
-import { isFinal, type Session } from '../sessions/session.ts'
+import { type Session } from '../sessions/session.ts'
+import { isFinal } from '../placement/session-state.ts'
 import { formatForMail } from '../system/formats/format-time.ts'
 import type { Maintenance } from './maintenance/maintenance.ts'
 

@@ -9,13 +9,8 @@ import {
 } from '../launcher/service/job.ts'
 import { stoppedBy } from './lost-sentences.ts'
 import { RETURNS, SHUT_DOWN } from './maintenance-stops.ts'
-import {
-  isFinal,
-  type ReasonCode,
-  type Session,
-  type SessionState,
-  type StopCode,
-} from './session.ts'
+import { type ReasonCode, type Session, type StopCode } from './session.ts'
+import { isFinal, type SessionState } from '../placement/session-state.ts'
 import { losesWorkspace, NOT_SAVED } from './workspace-saves.ts'
 
 export type Step =

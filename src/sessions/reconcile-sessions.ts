@@ -6,13 +6,8 @@ import { isFinalStatus, type Job, newClusterJobId } from '../launcher/service/jo
 import { runningTime } from '../system/running-time.ts'
 import { noResponseSentence, unavailableSentence } from './lost-sentences.ts'
 import { nextStep, type Step } from './next-step.ts'
-import {
-  isFinal,
-  type Location,
-  savesWorkspace,
-  type Session,
-  type StartFailure,
-} from './session.ts'
+import { type Location, savesWorkspace, type Session, type StartFailure } from './session.ts'
+import { isFinal } from '../placement/session-state.ts'
 import { jobFinder, type SessionJobs } from './session-jobs.ts'
 import { SessionOrphans, type SessionOrphansDeps } from './take-back/session-orphans.ts'
 import type { SessionChanges, SessionStore } from './session-store.ts'

@@ -5,13 +5,13 @@ import type { Ide } from '../ides/ide.ts'
 import { isSshOnly } from '../ides/ssh/ssh-only.ts'
 import type { SiteImages } from '../images/site-images.ts'
 import type { ExternalClusters } from '../launcher/external-clusters.ts'
-import { inClusterOf, withNeedsOf } from './app-needs.ts'
-import type { ResourceRequest } from './chosen-resources.ts'
-import type { Grants } from './grants.ts'
+import { inClusterOf, withNeedsOf } from '../placement/app-needs.ts'
+import type { ResourceRequest } from '../placement/chosen-resources.ts'
+import type { Grants } from '../placement/grants.ts'
 import { HelperUnavailable } from './helper/helper-error.ts'
-import { type Limits, requireSsh } from './limits.ts'
+import { type Limits, requireSsh } from '../placement/limits.ts'
 import type { NewGrant } from './session-store.ts'
-import type { GpuPool } from './gpu-pool.ts'
+import type { GpuPool } from '../placement/gpu-pool.ts'
 
 export interface RunGrantDeps {
   readonly ideOf: (name: IdeName) => Pick<Ide, 'command'>

@@ -5,7 +5,8 @@ import type { Task } from '../system/task.ts'
 import { HintedReader } from '../system/hinted-reader.ts'
 import type { SessionStore } from './session-store.ts'
 import { isBehind } from './take-back/orphan-step.ts'
-import { isFinal, type Session } from './session.ts'
+import { type Session } from './session.ts'
+import { isFinal } from '../placement/session-state.ts'
 
 /** Events of the cache: a new or changed session, and a removed one. */
 interface SessionCacheEvents {

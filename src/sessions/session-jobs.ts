@@ -9,7 +9,7 @@ import { isFinalStatus, type Job, type JobSpec, STATE_FIELDS } from '../launcher
 import type { Launcher } from '../launcher/service/launcher.ts'
 import type { RowCopies } from '../launcher/row-copies.ts'
 import { copyOfSession, runKey, type SessionCopy } from './take-back/session-copy.ts'
-import { jobLimits } from './grants.ts'
+import { jobLimits } from '../placement/grants.ts'
 import { ideAddress, IdeProbe } from './ide-connection.ts'
 import { socketAppears, withScriptInEnvironment } from './ide-start.ts'
 import type { IdeName } from '../config/ide-names.ts'

@@ -3,22 +3,8 @@ import type { IdeName } from '../config/ide-names.ts'
 import type { ChosenApp } from '../ides/apps/chosen-app.ts'
 import type { UsedProgram } from '../environments/used-programs.ts'
 import type { KeptActive } from './idle/busy-cause.ts'
-
-/**
- * States of a session as users see them. Stopped and Failed are final. A Lost session is on an
- * unreachable server: it continues if the server returns, unless its owner restarts it elsewhere.
- */
-export const SESSION_STATES = [
-  'Starting',
-  'Active',
-  'Idle',
-  'Lost',
-  'Stopping',
-  'Stopped',
-  'Failed',
-] as const
-
-export type SessionState = (typeof SESSION_STATES)[number]
+import type { SessionState } from '../placement/session-state.ts'
+import type { SessionLimits } from '../placement/session-limits.ts'
 
 /** The state that the owner requested. `killed` stops the session without waiting for the IDE. */
 export const SESSION_DESIRES = ['running', 'stopped', 'killed'] as const
@@ -32,19 +18,6 @@ type SessionDesire = (typeof SESSION_DESIRES)[number]
 export type Location =
   | { readonly kind: 'socket'; readonly path: string }
   | { readonly kind: 'address'; readonly host: string; readonly port: number }
-
-/** Resource limits of a session; null means unlimited. */
-export interface SessionLimits {
-  /** Number of processors; can be a fraction. */
-  readonly cpus: number | null
-  readonly memoryBytes: number | null
-  /** Processes and threads. */
-  readonly processes: number | null
-  /** Open files per process. */
-  readonly openFiles: number | null
-  /** Priority as in nice(1), 0 to 19. */
-  readonly nice: number | null
-}
 
 /** A web app that the owner of its session has opened for others. */
 export interface SharedApp {
@@ -157,10 +130,6 @@ export const DOCTOR_SESSION = 'atelier doctor'
 /** True if the IDE saves the user's variables when its session stops, and restores them when it starts again. */
 export function savesWorkspace({ ide }: Pick<Session, 'ide'>): boolean {
   return ide === 'rstudio'
-}
-
-export function isFinal(state: SessionState): boolean {
-  return state === 'Stopped' || state === 'Failed'
 }
 
 /**

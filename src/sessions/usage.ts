@@ -4,7 +4,8 @@ import type { Launcher } from '../launcher/service/launcher.ts'
 import type { Task } from '../system/task.ts'
 import { follow } from '../launcher/service/live-stream.ts'
 import type { SessionCache } from './session-cache.ts'
-import { isFinal, type Session } from './session.ts'
+import { type Session } from './session.ts'
+import { isFinal } from '../placement/session-state.ts'
 
 const STALE_MS = 20_000
 const HISTORY_MS = 60_000

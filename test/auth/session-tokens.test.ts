@@ -3,7 +3,7 @@ import t from 'tap'
 import { isOurBearer, readBearer } from '../../src/auth/bearer.ts'
 import { ClusterKey } from '../../src/auth/cluster-key.ts'
 import { SESSION_SCOPES, SessionTokens } from '../../src/auth/credentials.ts'
-import { SESSION_STATES } from '../../src/sessions/session.ts'
+import { SESSION_STATES } from '../../src/placement/session-state.ts'
 import { session } from '../fixtures/sessions/session.ts'
 
 const clusterKey = new ClusterKey(randomBytes(32))

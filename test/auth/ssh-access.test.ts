@@ -6,7 +6,7 @@ import type { ApiToken } from '../../src/auth/api-token.ts'
 import { newBearerToken, tokenFingerprint } from '../../src/auth/bearer.ts'
 import { SshAccess } from '../../src/auth/ssh-access.ts'
 import { AtelierError } from '../../src/errors.ts'
-import type { UserLimits } from '../../src/sessions/limits.ts'
+import type { UserLimits } from '../../src/placement/limits.ts'
 import type { Session } from '../../src/sessions/session.ts'
 
 const SECRET = newBearerToken()

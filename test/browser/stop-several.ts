@@ -1,5 +1,5 @@
 import type { Test } from 'tap'
-import { isFinal } from '../../src/sessions/session.ts'
+import { isFinal } from '../../src/placement/session-state.ts'
 import { until } from '../fixtures/until.ts'
 import { mockResponses, manySessions } from './scenes.ts'
 import { sharedBrowser } from './shared-browser.ts'

@@ -13,7 +13,7 @@ import { PostgresUserChanges } from '../../src/database/stores/users/user-change
 import { PostgresUserStore } from '../../src/database/stores/users/user-store.ts'
 import { checkRequest } from '../../src/jobs/requests/check-request.ts'
 import { jobRequest } from '../../src/jobs/requests/job-request.ts'
-import { siteVariables } from '../../src/sessions/limits.ts'
+import { siteVariables } from '../../src/placement/limits.ts'
 import { sharedDatabase } from '../fixtures/database.ts'
 import { newJob } from '../fixtures/jobs/job.ts'
 

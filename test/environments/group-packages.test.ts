@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import t from 'tap'
-import { siteVariables } from '../../src/sessions/limits.ts'
+import { siteVariables } from '../../src/placement/limits.ts'
 import { needs } from '../fixtures/needs.ts'
 import { runJob, uv, write } from '../ides/fixtures/home-jobs.ts'
 import { asUser, makeHome } from '../ides/fixtures/running-ide.ts'

@@ -14,7 +14,7 @@ import { silent } from '../fixtures/silent-log.ts'
 import { placementHealth } from '../../src/nodes/health/node-health.ts'
 import { hasRoomToMove } from '../../src/nodes/maintenance/room-to-move.ts'
 import { DeadServers } from '../../src/nodes/recovery/dead-servers.ts'
-import type { GpuRequest } from '../../src/sessions/gpu-pool.ts'
+import type { GpuRequest } from '../../src/placement/gpu-pool.ts'
 
 const HOUR = 3_600_000
 export const REQUEST = { ide: 'rstudio', name: null, python: null, r: null, profile: null } as const

@@ -1,7 +1,7 @@
 import { fc } from '../fixtures/properties.ts'
 import t from 'tap'
 import { outlook, type IdleFacts } from '../../src/sessions/idle/idle-watch.ts'
-import type { IdleLimits } from '../../src/sessions/limits.ts'
+import type { IdleLimits } from '../../src/placement/limits.ts'
 
 const MINUTE = 60_000
 const HOUR = 60 * MINUTE

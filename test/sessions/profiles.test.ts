@@ -1,7 +1,7 @@
 import t from 'tap'
 import { loadConfig } from '../../src/config/load.ts'
-import { Profiles } from '../../src/sessions/grants.ts'
-import { userLimits } from '../../src/sessions/limits.ts'
+import { Profiles } from '../../src/placement/grants.ts'
+import { userLimits } from '../../src/placement/limits.ts'
 
 const profiles = (...settings: string[]) => {
   const config = loadConfig({ settings, dataDirectory: '/d' })

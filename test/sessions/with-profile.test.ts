@@ -1,5 +1,5 @@
 import t from 'tap'
-import { type Profile, withProfile } from '../../src/sessions/chosen-resources.ts'
+import { type Profile, withProfile } from '../../src/placement/chosen-resources.ts'
 
 const profile = (name: string, options: Profile['options']): Profile => ({
   name,

@@ -3,7 +3,7 @@ import { TEXT_BYTES } from '../../jobs/requests/submitted-text.ts'
 import { MAX_READER_FILES } from '../../jobs/mail/reader-files.ts'
 import { HTML_FORMS, JOB_KINDS } from '../../jobs/workbench-job.ts'
 import { describedAs } from '../json-schemas.ts'
-import { resourceOptions } from '../../sessions/resource-options.ts'
+import { resourceOptions } from '../../placement/resource-options.ts'
 import { lineOfText } from '../request-fields.ts'
 import { WEBHOOK_FORMATS } from '../../deliveries/webhooks/chat-message.ts'
 

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { AppTables } from '../../ides/apps/chosen-app.ts'
 import { isSshOnly } from '../../ides/ssh/ssh-only.ts'
-import type { Limits } from '../../sessions/limits.ts'
+import type { Limits } from '../../placement/limits.ts'
 import type { Api } from '../api.ts'
 import { PICTURE_RESPONSE, pictureAt } from '../site/picture.ts'
 import { appResponse, appJson } from './app-json.ts'

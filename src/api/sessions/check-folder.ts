@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { asAtelierError } from '../../errors.ts'
 import type { ClusterOptions } from '../../launcher/cluster-options.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
-import type { Profiles } from '../../sessions/grants.ts'
+import type { Profiles } from '../../placement/grants.ts'
 import { folderResponse } from '../files/file-json.ts'
 import type { FileServers } from '../files/file-servers.ts'
 

@@ -9,11 +9,11 @@ import {
   type ClusterChoice,
   type DescribedCluster,
   optionProblems,
-} from '../../sessions/cluster-choices.ts'
-import type { ResourceOptions } from '../../sessions/resource-options.ts'
-import type { GpuPool } from '../../sessions/gpu-pool.ts'
-import type { Profiles } from '../../sessions/grants.ts'
-import type { Limits } from '../../sessions/limits.ts'
+} from '../../placement/cluster-choices.ts'
+import type { ResourceOptions } from '../../placement/resource-options.ts'
+import type { GpuPool } from '../../placement/gpu-pool.ts'
+import type { Profiles } from '../../placement/grants.ts'
+import type { Limits } from '../../placement/limits.ts'
 import { LOCAL_CLUSTER } from '../../launcher/service/service.ts'
 import { numberOrNull, optionalText } from '../response-fields.ts'
 import type { Api } from '../api.ts'

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import type { Limits } from '../../sessions/limits.ts'
-import { isFinal } from '../../sessions/session.ts'
+import type { Limits } from '../../placement/limits.ts'
+import { isFinal } from '../../placement/session-state.ts'
 import { ideName } from './ide-name.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'

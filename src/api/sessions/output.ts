@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import type { Launcher } from '../../launcher/service/launcher.ts'
 import type { SessionCache } from '../../sessions/session-cache.ts'
-import { isFinal } from '../../sessions/session.ts'
+import { isFinal } from '../../placement/session-state.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api, StreamOf } from '../api.ts'
 

@@ -10,7 +10,8 @@ import {
   openingPath,
 } from '../../sessions/web-apps/app-address.ts'
 import { type AppSharing, sharedAppsOf } from '../../sessions/web-apps/app-sharing.ts'
-import { isFinal, type Session, type SharedApp } from '../../sessions/session.ts'
+import { type Session, type SharedApp } from '../../sessions/session.ts'
+import { isFinal } from '../../placement/session-state.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { WebAppPorts } from '../../sessions/web-apps/web-app-ports.ts'
 import { textOrNull } from '../response-fields.ts'

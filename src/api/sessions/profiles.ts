@@ -1,7 +1,7 @@
 import { z } from 'zod'
-import type { Profiles } from '../../sessions/grants.ts'
+import type { Profiles } from '../../placement/grants.ts'
 import type { Api } from '../api.ts'
-import { resourceOptions } from '../../sessions/resource-options.ts'
+import { resourceOptions } from '../../placement/resource-options.ts'
 
 export interface ProfileDeps {
   readonly profiles: Pick<Profiles, 'list'>

@@ -7,7 +7,8 @@ import type { Maintenance } from '../../nodes/maintenance/maintenance.ts'
 import { keptSentence, resumedSentence, willResume } from '../../sessions/maintenance-stops.ts'
 import type { Precondition } from '../../sessions/sessions.ts'
 import type { SessionReport } from '../../sessions/session-reports.ts'
-import { isFinal, type Session, SESSION_DESIRES, SESSION_STATES } from '../../sessions/session.ts'
+import { type Session, SESSION_DESIRES } from '../../sessions/session.ts'
+import { isFinal, SESSION_STATES } from '../../placement/session-state.ts'
 import {
   numberOrNull,
   optionalText,
@@ -19,7 +20,7 @@ import {
 import { ideName } from './ide-name.ts'
 import { titleOfApp } from '../../ides/apps/chosen-app.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
-import { resourceOptions } from '../../sessions/resource-options.ts'
+import { resourceOptions } from '../../placement/resource-options.ts'
 import { lineOfText } from '../request-fields.ts'
 import { type ClusterOutlook, NO_OUTLOOK, type Outlook, outlookFields } from './cluster-outlook.ts'
 import { usedProgramResponse } from './versions.ts'

@@ -1,5 +1,5 @@
 import type { IdeName } from '../../config/ide-names.ts'
-import type { SessionState } from '../../sessions/session.ts'
+import type { SessionState } from '../../placement/session-state.ts'
 import { readCursor, writeCursor } from '../request-fields.ts'
 import type { SessionJson } from './session-json.ts'
 

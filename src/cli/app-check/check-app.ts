@@ -1,4 +1,4 @@
-import { isFinal, type SessionState } from '../../sessions/session.ts'
+import { isFinal, type SessionState } from '../../placement/session-state.ts'
 import { connect, loginInUse, namedAtelier } from '../client/connect.ts'
 import { type OwnSession, OwnSessions } from '../client/own-sessions.ts'
 import type { CliContext } from '../context.ts'

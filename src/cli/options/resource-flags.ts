@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError } from 'commander'
-import type { ResourceOptions } from '../../sessions/resource-options.ts'
+import type { ResourceOptions } from '../../placement/resource-options.ts'
 import { parseDuration } from './times.ts'
 
 /** The options that choose where a session or job runs, and with which resources. */

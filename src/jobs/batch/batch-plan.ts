@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path'
 import { parseArray } from '../../launcher/job-array.ts'
-import type { SessionLimits } from '../../sessions/session.ts'
+import type { SessionLimits } from '../../placement/session-limits.ts'
 import { formatCount } from '../../system/formats/format-count.ts'
 import { nameOf } from '../requests/job-request.ts'
 import type { JobRequest } from '../workbench-job.ts'

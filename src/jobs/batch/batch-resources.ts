@@ -4,9 +4,9 @@ import {
   type ChosenResources,
   mayChooseFreely,
   type Profile,
-} from '../../sessions/chosen-resources.ts'
-import type { UserLimits } from '../../sessions/limits.ts'
-import type { ResourceOptions } from '../../sessions/resource-options.ts'
+} from '../../placement/chosen-resources.ts'
+import type { UserLimits } from '../../placement/limits.ts'
+import type { ResourceOptions } from '../../placement/resource-options.ts'
 import {
   type Amounts,
   isGpu,

@@ -1,4 +1,4 @@
-import type { ResourceOptions } from '../../sessions/resource-options.ts'
+import type { ResourceOptions } from '../../placement/resource-options.ts'
 
 /** What becomes of a directive. `replaced` means that a later line or a choice of the user wins. */
 export const EFFECTS = ['applied', 'replaced', 'ignored', 'refused'] as const

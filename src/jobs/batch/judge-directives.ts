@@ -1,6 +1,6 @@
 import { clusterOptions } from '../../launcher/cluster-options.ts'
 import { parseArray, MAX_TASKS } from '../../launcher/job-array.ts'
-import type { ResourceOptions } from '../../sessions/resource-options.ts'
+import type { ResourceOptions } from '../../placement/resource-options.ts'
 import { amountProblem, GPU_OPTIONS, isGpu, MEMORY_OPTIONS } from './amounts.ts'
 import type { Directive } from './directives.ts'
 import type { ReportedDirective } from './job-batch.ts'

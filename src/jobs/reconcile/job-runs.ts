@@ -12,7 +12,7 @@ import {
 } from '../../launcher/service/job.ts'
 import type { Launcher, LauncherClusters } from '../../launcher/service/launcher.ts'
 import { LOCAL_CLUSTER } from '../../launcher/service/service.ts'
-import { jobLimits } from '../../sessions/grants.ts'
+import { jobLimits } from '../../placement/grants.ts'
 import type { JobCommand } from '../command/job-command.ts'
 import { copyOfJob, type JobCopy, jobKey } from '../take-back/job-copy.ts'
 import type { SeenJob } from './next-job-step.ts'

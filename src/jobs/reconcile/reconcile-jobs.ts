@@ -7,8 +7,8 @@ import type { RunningJobs } from '../running-jobs.ts'
 import type { TakeBackGate } from '../take-back/take-back-jobs.ts'
 import { isFinalJob, type WorkbenchJob } from '../workbench-job.ts'
 import type { Log } from '../../log.ts'
-import { type GpuPool, totalSentence } from '../../sessions/gpu-pool.ts'
-import type { UserLimits } from '../../sessions/limits.ts'
+import { type GpuPool, totalSentence } from '../../placement/gpu-pool.ts'
+import type { UserLimits } from '../../placement/limits.ts'
 import type { Task } from '../../system/task.ts'
 
 interface ReconcileJobsDeps {

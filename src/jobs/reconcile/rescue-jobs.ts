@@ -6,7 +6,7 @@ import type { TakeBackGate } from '../take-back/take-back-jobs.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import type { Log } from '../../log.ts'
-import type { Placement } from '../../sessions/placement.ts'
+import type { Placement } from '../../placement/placement.ts'
 import type { Task } from '../../system/task.ts'
 
 interface RescueJobsDeps {

@@ -1,6 +1,6 @@
 import { AtelierError } from '../../errors.ts'
-import type { Profiles } from '../../sessions/grants.ts'
-import type { Limits } from '../../sessions/limits.ts'
+import type { Profiles } from '../../placement/grants.ts'
+import type { Limits } from '../../placement/limits.ts'
 import { type BatchPlan, planElsewhere, planOnSlurm } from '../batch/batch-plan.ts'
 import { HEAD_BYTES } from '../batch/directives.ts'
 import { type Head, readHead, type UserFiles } from './read-script.ts'

@@ -7,7 +7,7 @@ import type { Log } from '../../log.ts'
 import { GRACE_MS, nextTick, type TickStep } from './next-tick.ts'
 import { afterRefusal } from './refusal.ts'
 import type { DueSchedule, ScheduleStore, TickOutcome } from './schedule-store.ts'
-import type { Placement } from '../../sessions/placement.ts'
+import type { Placement } from '../../placement/placement.ts'
 import { Tally } from '../../system/tally.ts'
 import type { Task } from '../../system/task.ts'
 

@@ -11,7 +11,7 @@ import {
   withReadersDefault,
 } from '../requests/job-request.ts'
 import type { Jobs, SubmittedJob } from '../jobs.ts'
-import type { Limits } from '../../sessions/limits.ts'
+import type { Limits } from '../../placement/limits.ts'
 import type { Idempotency } from '../../sessions/session-store.ts'
 import type { ScheduleChanges, ScheduleStore } from './schedule-store.ts'
 import type { Schedule, ScheduleChoice } from './schedule.ts'

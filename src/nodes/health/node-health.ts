@@ -1,4 +1,4 @@
-import type { PlacementHealth } from '../../sessions/placement.ts'
+import type { PlacementHealth } from '../../placement/placement.ts'
 import type { NodeRow } from '../cluster-node.ts'
 
 /** How long a demoted node waits for its next trial, in ms. A failed trial delays the start of one session. */

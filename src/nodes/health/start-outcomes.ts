@@ -1,6 +1,6 @@
 import { asAtelierError, type ErrorCode } from '../../errors.ts'
 import type { Log } from '../../log.ts'
-import type { Placement } from '../../sessions/placement.ts'
+import type { Placement } from '../../placement/placement.ts'
 import type { SessionCache } from '../../sessions/session-cache.ts'
 import type { SessionStore } from '../../sessions/session-store.ts'
 import type { Session, StartFailure } from '../../sessions/session.ts'

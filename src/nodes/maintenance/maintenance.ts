@@ -1,7 +1,7 @@
 import type { Member, Membership } from '../../../cluster/index.ts'
 import type { WorkbenchJob } from '../../jobs/workbench-job.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
-import { takesSessions } from '../../sessions/placement-strategies.ts'
+import { takesSessions } from '../../placement/placement-strategies.ts'
 import type { Session } from '../../sessions/session.ts'
 import type { Deadline } from '../cluster-node.ts'
 import type { KnownNodes } from '../known-nodes.ts'

@@ -1,7 +1,8 @@
 import type { Member } from '../../../cluster/index.ts'
-import type { GpuPool } from '../../sessions/gpu-pool.ts'
+import type { GpuPool } from '../../placement/gpu-pool.ts'
 import { willResume } from '../../sessions/maintenance-stops.ts'
-import { isFinal, type Session } from '../../sessions/session.ts'
+import { type Session } from '../../sessions/session.ts'
+import { isFinal } from '../../placement/session-state.ts'
 
 interface RoomFacts {
   /** Returns the sessions of all users that are not on external clusters. */

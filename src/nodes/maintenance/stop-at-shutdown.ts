@@ -3,7 +3,7 @@ import type { Log } from '../../log.ts'
 import { stopToResume } from '../../sessions/maintenance-stops.ts'
 import type { SessionCache } from '../../sessions/session-cache.ts'
 import type { SessionStore } from '../../sessions/session-store.ts'
-import { isFinal } from '../../sessions/session.ts'
+import { isFinal } from '../../placement/session-state.ts'
 import { type Needs, readiness } from '../node-checks.ts'
 
 /** systemd/atelier.service creates this file if the node stops because its whole server shuts down. */

@@ -1,5 +1,5 @@
 import type { Activity } from './activity.ts'
-import type { IdleLimits, Limits } from '../limits.ts'
+import type { IdleLimits, Limits } from '../../placement/limits.ts'
 import type { Session } from '../session.ts'
 
 /**

@@ -1,6 +1,7 @@
 import { isFinalStatus } from '../../launcher/service/job.ts'
 import type { SessionJob } from '../session-jobs.ts'
-import { isFinal, type Session } from '../session.ts'
+import { type Session } from '../session.ts'
+import { isFinal } from '../../placement/session-state.ts'
 
 /** The next action for a Launcher job that may not belong to the current run of a session. */
 export type OrphanStep =

@@ -3,7 +3,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { AtelierError } from '../../errors.ts'
 import type { JobPort } from '../../launcher/service/job.ts'
 import type { Launcher } from '../../launcher/service/launcher.ts'
-import { isFinal, type Session } from '../session.ts'
+import { type Session } from '../session.ts'
+import { isFinal } from '../../placement/session-state.ts'
 
 /**
  * How long known ports are used without a new check, in ms. Each new connection is checked in any

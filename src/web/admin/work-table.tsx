@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react'
 import type { RunningJson } from '../../api/admin/dashboard-json.ts'
 import { JOB_STATES } from '../../jobs/workbench-job.ts'
-import { SESSION_STATES } from '../../sessions/session.ts'
+import { SESSION_STATES } from '../../placement/session-state.ts'
 import { formatBytes, formatPercent } from '../../system/formats/format-usage.ts'
 import { KeptActiveNote } from '../home/kept-active.tsx'
 import { StateSign } from '../home/state-sign.tsx'

@@ -5,11 +5,11 @@ import {
   type UseMutationResult,
   type UseQueryResult,
 } from '@tanstack/react-query'
-import type { ClusterChoice } from '../../sessions/cluster-choices.ts'
+import type { ClusterChoice } from '../../placement/cluster-choices.ts'
 import type { IdeStatus } from '../../ides/ide.ts'
 import type { VersionView } from '../../environments/language-version.ts'
-import { isFinal } from '../../sessions/session.ts'
-import type { Profile } from '../../sessions/chosen-resources.ts'
+import { isFinal } from '../../placement/session-state.ts'
+import type { Profile } from '../../placement/chosen-resources.ts'
 import type { Api } from './api.ts'
 import { useServices } from './services.tsx'
 import { KEYS } from './session-cache.ts'

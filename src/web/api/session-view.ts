@@ -1,4 +1,4 @@
-import type { ClusterChoice } from '../../sessions/cluster-choices.ts'
+import type { ClusterChoice } from '../../placement/cluster-choices.ts'
 import type { LimitsJson } from '../../api/sessions/limits.ts'
 import type { MeJson } from '../../api/sign-in/me-json.ts'
 import type { SessionJson } from '../../api/sessions/session-json.ts'

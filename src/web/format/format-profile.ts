@@ -1,4 +1,4 @@
-import type { Profile } from '../../sessions/chosen-resources.ts'
+import type { Profile } from '../../placement/chosen-resources.ts'
 import { formatCount } from '../../system/formats/format-count.ts'
 
 const GIB = 1024 ** 3

@@ -1,5 +1,5 @@
 import type { GpuJson } from '../../api/nodes/gpus.ts'
-import type { GpuSupply } from '../../sessions/gpu-pool.ts'
+import type { GpuSupply } from '../../placement/gpu-pool.ts'
 import { formatCount } from '../../system/formats/format-count.ts'
 import { formatBytesOf, formatPercent } from '../../system/formats/format-usage.ts'
 

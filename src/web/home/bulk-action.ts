@@ -1,4 +1,4 @@
-import { isFinal } from '../../sessions/session.ts'
+import { isFinal } from '../../placement/session-state.ts'
 import type { SessionView } from '../api/session-view.ts'
 
 export const BULK_ACTIONS = ['stop', 'force', 'remove'] as const

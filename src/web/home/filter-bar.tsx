@@ -1,5 +1,5 @@
 import type { ReactNode, RefObject } from 'react'
-import { SESSION_STATES } from '../../sessions/session.ts'
+import { SESSION_STATES } from '../../placement/session-state.ts'
 import { useIdeOptions } from '../ides/use-apps.ts'
 import styles from '../list/list-tools.module.css'
 import { SearchField } from '../list/search-field.tsx'

@@ -1,7 +1,7 @@
 import { Title, VisuallyHidden } from '@mantine/core'
 import type { ReactNode, RefObject } from 'react'
 import { Link } from 'wouter'
-import { isFinal } from '../../sessions/session.ts'
+import { isFinal } from '../../placement/session-state.ts'
 import { useSessions } from '../api/queries.ts'
 import { useUnfinishedCount } from '../jobs/list/use-job-list.ts'
 import { useSchedules } from '../schedules/use-schedules.ts'

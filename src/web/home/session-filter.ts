@@ -1,4 +1,4 @@
-import { isFinal, SESSION_STATES, type SessionState } from '../../sessions/session.ts'
+import { isFinal, SESSION_STATES, type SessionState } from '../../placement/session-state.ts'
 import { IDE_NAME, type IdeName } from '../../config/ide-names.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { ideTitle } from '../ides/ide-title.ts'

@@ -1,4 +1,4 @@
-import { isFinal, SESSION_STATES } from '../../sessions/session.ts'
+import { isFinal, SESSION_STATES } from '../../placement/session-state.ts'
 import { newestFirst } from '../api/session-list.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { ideTitle } from '../ides/ide-title.ts'

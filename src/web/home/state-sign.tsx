@@ -13,7 +13,7 @@ import {
 } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import type { JobState } from '../../jobs/workbench-job.ts'
-import type { SessionState } from '../../sessions/session.ts'
+import type { SessionState } from '../../placement/session-state.ts'
 import { Sign, type SignLook } from '../shell/sign.tsx'
 
 /** The states of sessions and of jobs. */

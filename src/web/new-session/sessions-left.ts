@@ -1,5 +1,5 @@
-import { limitSentence } from '../../sessions/limit-sentence.ts'
-import { isFinal, type SessionState } from '../../sessions/session.ts'
+import { limitSentence } from '../../placement/limit-sentence.ts'
+import { isFinal, type SessionState } from '../../placement/session-state.ts'
 import { formatCount } from '../../system/formats/format-count.ts'
 
 /** The state of the user's session limit, shown before a session is started. */

@@ -1,7 +1,7 @@
 import { Skeleton, Text } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
 import type { NodeSessionJson } from '../../api/nodes/node-json.ts'
-import { isFinal } from '../../sessions/session.ts'
+import { isFinal } from '../../placement/session-state.ts'
 import { StopWorkDialog } from '../admin/stop-work-dialog.tsx'
 import { KEYS } from '../api/session-cache.ts'
 import { formatPercent } from '../../system/formats/format-usage.ts'

@@ -1,6 +1,6 @@
-import type { ClusterChoice } from '../../sessions/cluster-choices.ts'
+import type { ClusterChoice } from '../../placement/cluster-choices.ts'
 import type { AppJson } from '../../api/sessions/app-json.ts'
-import type { Profile } from '../../sessions/chosen-resources.ts'
+import type { Profile } from '../../placement/chosen-resources.ts'
 import { NO_CHOICE, type ResourceDraft, resourceView } from './resource-draft.ts'
 
 /** What an app decides in place of its user. */

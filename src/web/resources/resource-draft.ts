@@ -1,12 +1,12 @@
-import type { ResourceOptions } from '../../sessions/resource-options.ts'
-import { type Profile } from '../../sessions/chosen-resources.ts'
+import type { ResourceOptions } from '../../placement/resource-options.ts'
+import { type Profile } from '../../placement/chosen-resources.ts'
 import { durationWords } from '../../system/formats/format-duration.ts'
 import {
   type ClusterChoice,
   type MaxResources,
   maxResourcesIn,
   optionProblems,
-} from '../../sessions/cluster-choices.ts'
+} from '../../placement/cluster-choices.ts'
 
 /** The value of `profile` for resources without a profile. */
 export const CUSTOM = ''

@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import type { ClusterChoice } from '../../sessions/cluster-choices.ts'
+import type { ClusterChoice } from '../../placement/cluster-choices.ts'
 import { useProfiles } from '../api/queries.ts'
 import { type AppLimits, clustersOfApp, draftIn } from './app-resources.ts'
 import {

@@ -2,7 +2,7 @@ import { Anchor, Button, Checkbox, Group, List, Skeleton, Stack, Text } from '@m
 import { type ReactNode, useState } from 'react'
 import { Link } from 'wouter'
 import { HOST_SUFFIX, hostLabelAmong, serverSuffixOf } from '../../ides/ssh/host-name.ts'
-import { isFinal } from '../../sessions/session.ts'
+import { isFinal } from '../../placement/session-state.ts'
 import { useLimits, useSession, useSessions } from '../api/queries.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { useFolder } from '../files/use-folder.ts'

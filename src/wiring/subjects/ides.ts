@@ -7,7 +7,7 @@ import { versionPaths } from '../../ides/version-paths.ts'
 import { configuredIdes } from '../../ides/ides.ts'
 import { SSH_ONLY_APP } from '../../ides/ssh/ssh-only.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
-import type { Limits } from '../../sessions/limits.ts'
+import type { Limits } from '../../placement/limits.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
 import type { HomesSubject } from './homes.ts'
 

@@ -1,7 +1,7 @@
 import type { Api } from '../../api/api.ts'
 import { profileRoutes } from '../../api/sessions/profiles.ts'
-import { Grants, Profiles } from '../../sessions/grants.ts'
-import { Limits } from '../../sessions/limits.ts'
+import { Grants, Profiles } from '../../placement/grants.ts'
+import { Limits } from '../../placement/limits.ts'
 import { groupsOf } from '../../system/accounts/accounts.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
 

@@ -1,5 +1,5 @@
 import type { SessionJson } from '../../../src/api/sessions/session-json.ts'
-import { isFinal } from '../../../src/sessions/session.ts'
+import { isFinal } from '../../../src/placement/session-state.ts'
 import { clusterOf, type Turn } from './lab.ts'
 import { newMark } from './marks.ts'
 import { type OpenSession, patiently, type Person } from './person.ts'

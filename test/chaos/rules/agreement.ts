@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { isFinal } from '../../../src/sessions/session.ts'
+import { isFinal } from '../../../src/placement/session-state.ts'
 import { eventsOf, type History, type NodeView, type View } from '../history.ts'
 import { type Calm, calmsOf, type Finding, type Ide, idesOf, waitedIn } from './facts.ts'
 

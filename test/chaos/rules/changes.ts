@@ -1,4 +1,4 @@
-import { isFinal } from '../../../src/sessions/session.ts'
+import { isFinal } from '../../../src/placement/session-state.ts'
 import { type Event, eventsOf, type History, type NodeView } from '../history.ts'
 import { SERVERS } from '../plan.ts'
 import {

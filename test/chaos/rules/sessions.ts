@@ -1,4 +1,4 @@
-import { isFinal } from '../../../src/sessions/session.ts'
+import { isFinal } from '../../../src/placement/session-state.ts'
 import { type Event, eventsOf, type History } from '../history.ts'
 import { AGREE_MS } from './agreement.ts'
 import {

@@ -1,4 +1,4 @@
-import { isFinal } from '../../../src/sessions/session.ts'
+import { isFinal } from '../../../src/placement/session-state.ts'
 import type { SeenSession } from '../history.ts'
 import type { Random } from '../random.ts'
 import { type Client, seenSession } from './client.ts'

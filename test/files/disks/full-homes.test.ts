@@ -6,7 +6,7 @@ import { HomeSizes } from '../../../src/files/disks/home-sizes.ts'
 import { SetQuotas } from '../../../src/files/disks/set-quotas.ts'
 import { warnOfFullHomes } from '../../../src/files/disks/warn-of-full-homes.ts'
 import type { QuotaOrder } from '../../../src/launcher/service/user-quotas.ts'
-import { userLimits } from '../../../src/sessions/limits.ts'
+import { userLimits } from '../../../src/placement/limits.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 
 const GIB = 2 ** 30

@@ -5,7 +5,8 @@ import t from 'tap'
 import { AtelierError } from '../../../src/errors.ts'
 import { isSessionTraffic } from '../../../src/gateway/request-guard.ts'
 import type { Peer } from '../../../src/nodes/peers/known-peers.ts'
-import { type Location, type Session, SESSION_STATES } from '../../../src/sessions/session.ts'
+import { type Location, type Session } from '../../../src/sessions/session.ts'
+import { SESSION_STATES } from '../../../src/placement/session-state.ts'
 import {
   appPath,
   appRequestUrl,

@@ -6,8 +6,8 @@ import {
   type ScriptRequest,
 } from '../../../src/jobs/batch/batch-plan.ts'
 import { HEAD_BYTES } from '../../../src/jobs/batch/directives.ts'
-import type { Profile } from '../../../src/sessions/chosen-resources.ts'
-import { userLimits } from '../../../src/sessions/limits.ts'
+import type { Profile } from '../../../src/placement/chosen-resources.ts'
+import { userLimits } from '../../../src/placement/limits.ts'
 
 const MIB = 1024 * 1024
 const LIMITS = { cpus: 8, memory_mib: 4096, gpus: 2, time_limit_seconds: 3600, queues: ['a', 'b'] }

@@ -26,7 +26,7 @@ import {
 } from '../../../src/launcher/service/job.ts'
 import { ReconcileJobs } from '../../../src/jobs/reconcile/reconcile-jobs.ts'
 import { gpuWork } from '../../../src/jobs/held-job.ts'
-import { GpuPool } from '../../../src/sessions/gpu-pool.ts'
+import { GpuPool } from '../../../src/placement/gpu-pool.ts'
 import { nodesWith } from '../../fixtures/gpus/gpu-report.ts'
 import { launcherJob, workbenchJob } from '../../fixtures/jobs/job.ts'
 import { MemoryJobStore } from '../../fixtures/jobs/memory-job-store.ts'

@@ -7,7 +7,7 @@ import { SubmittedScripts } from '../../../src/jobs/requests/submitted-scripts.t
 import { jobCommand } from '../../../src/jobs/command/job-command.ts'
 import { jobRequest } from '../../../src/jobs/requests/job-request.ts'
 import { HelperUnavailable } from '../../../src/sessions/helper/helper-error.ts'
-import { userLimits } from '../../../src/sessions/limits.ts'
+import { userLimits } from '../../../src/placement/limits.ts'
 
 const home = t.testdir({
   'batch.sh': '#!/bin/sh\n#SBATCH -n 2\necho ran\n',

@@ -4,7 +4,7 @@ import type { SubmittedJob } from '../../../src/jobs/jobs.ts'
 import type { ScheduleStore } from '../../../src/jobs/schedules/schedule-store.ts'
 import type { Schedule } from '../../../src/jobs/schedules/schedule.ts'
 import { Schedules } from '../../../src/jobs/schedules/schedules.ts'
-import type { UserLimits } from '../../../src/sessions/limits.ts'
+import type { UserLimits } from '../../../src/placement/limits.ts'
 import { fakeTimers } from '../../fixtures/fake-timers.ts'
 import { request, storedSchedule } from './fixtures/schedules.ts'
 

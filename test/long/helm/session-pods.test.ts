@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { settingsFor } from '../../../src/launcher/plugins/kubernetes/plugin-config.ts'
-import { userLimits } from '../../../src/sessions/limits.ts'
+import { userLimits } from '../../../src/placement/limits.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 import { launcherObjects } from '../../fixtures/kubernetes/launcher-objects.ts'
 import { manifests } from './fixtures/chart.ts'

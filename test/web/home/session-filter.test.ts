@@ -1,7 +1,7 @@
 import { deepStrictEqual } from 'node:assert/strict'
 import { fc } from '../../fixtures/properties.ts'
 import t from 'tap'
-import { SESSION_STATES } from '../../../src/sessions/session.ts'
+import { SESSION_STATES } from '../../../src/placement/session-state.ts'
 import { IDE_NAMES } from '../../../src/config/ide-names.ts'
 import {
   filterQuery,

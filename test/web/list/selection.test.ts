@@ -9,7 +9,7 @@ import {
   onlyShown,
   type Selection,
 } from '../../../src/web/list/selection.ts'
-import { SESSION_STATES } from '../../../src/sessions/session.ts'
+import { SESSION_STATES } from '../../../src/placement/session-state.ts'
 import { inParallel } from '../../../src/web/list/use-bulk.ts'
 import { sessionView } from '../../browser/scenes.ts'
 

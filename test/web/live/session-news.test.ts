@@ -1,5 +1,5 @@
 import t from 'tap'
-import type { SessionState } from '../../../src/sessions/session.ts'
+import type { SessionState } from '../../../src/placement/session-state.ts'
 import { detectNews } from '../../../src/web/live/use-server-events.ts'
 import { parseSignInReason, reasonText } from '../../../src/web/sign-in/sign-in-reason.ts'
 import { sessionView } from '../../browser/scenes.ts'

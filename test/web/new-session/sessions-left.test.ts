@@ -1,6 +1,6 @@
 import t from 'tap'
 import type { IdeStatus } from '../../../src/ides/ide.ts'
-import type { SessionState } from '../../../src/sessions/session.ts'
+import type { SessionState } from '../../../src/placement/session-state.ts'
 import { IDE_NAMES } from '../../../src/config/ide-names.ts'
 import { allowedIdes } from '../../../src/web/new-session/allowed-ides.ts'
 import { sessionsLeft } from '../../../src/web/new-session/sessions-left.ts'

@@ -1,5 +1,5 @@
 import t from 'tap'
-import type { Profile } from '../../../src/sessions/chosen-resources.ts'
+import type { Profile } from '../../../src/placement/chosen-resources.ts'
 import { supplyWords } from '../../../src/web/gpus/gpu-words.ts'
 import {
   CUSTOM,

@@ -1,5 +1,5 @@
 import t from 'tap'
-import type { SessionState } from '../../../src/sessions/session.ts'
+import type { SessionState } from '../../../src/placement/session-state.ts'
 import { startSteps } from '../../../src/web/start/start-steps.ts'
 
 t.test('the steps show the progress of a start', async (t) => {

@@ -9,8 +9,8 @@ import type {
   TakenShare,
 } from '../../../sessions/session-store.ts'
 import type { Origin } from '../../../audit/audit-event.ts'
-import { type Capacity, NodeFull, siteFull } from '../../../sessions/capacity.ts'
-import { limitSentence } from '../../../sessions/limit-sentence.ts'
+import { type Capacity, NodeFull, siteFull } from '../../../placement/capacity.ts'
+import { limitSentence } from '../../../placement/limit-sentence.ts'
 import { lostSentence, stoppedWhileLost } from '../../../sessions/lost-sentences.ts'
 import { AtelierError } from '../../../errors.ts'
 import type { FailedStart, Session, StopCode } from '../../../sessions/session.ts'

@@ -1,4 +1,4 @@
-import type { ClusterChoice } from '../../../sessions/cluster-choices.ts'
+import type { ClusterChoice } from '../../../placement/cluster-choices.ts'
 
 /** The number of jobs of a user, and the limit; `most` is null if there is none. */
 interface JobCount {

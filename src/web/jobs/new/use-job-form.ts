@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import type { ClusterChoice } from '../../../sessions/cluster-choices.ts'
+import type { ClusterChoice } from '../../../placement/cluster-choices.ts'
 import type { DirectivesJson } from '../../../api/jobs/job-directives.ts'
 import type { ReportedDirective } from '../../../jobs/batch/job-batch.ts'
 import { useHome } from '../../api/queries.ts'

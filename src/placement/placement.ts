@@ -19,7 +19,7 @@ import {
   type PlacementStrategy,
   takesSessions,
 } from './placement-strategies.ts'
-import { isFinal, type Session } from './session.ts'
+import { isFinal, type SessionState } from './session-state.ts'
 
 /**
  * Whether a node can start work. A demoted node comes after all others. On trial, it competes with them for one session
@@ -301,7 +301,11 @@ const LOAD_AVERAGE_MS = 60_000
 export const LOAD_OF_START = 1 / 4
 
 /** A session or job as placement counts it: its node and its state. */
-export type PlacedWork = Pick<Session, 'node' | 'state' | 'stateAt'>
+export interface PlacedWork {
+  readonly node: string
+  readonly state: SessionState
+  readonly stateAt: Date
+}
 
 /**
  * Updates the members' own figures with the sessions that this node knows and with those in

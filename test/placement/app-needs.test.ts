@@ -1,7 +1,7 @@
 import t from 'tap'
 import { appsTable } from '../../src/config/tables/apps-table.ts'
 import { chooseApp } from '../../src/ides/apps/chosen-app.ts'
-import { inClusterOf, withNeedsOf } from '../../src/sessions/app-needs.ts'
+import { inClusterOf, withNeedsOf } from '../../src/placement/app-needs.ts'
 
 const NONE = { cpus: null, memoryBytes: null, processes: null, openFiles: null, nice: null }
 

@@ -1,13 +1,13 @@
 import t from 'tap'
 import { clusterOffers } from '../../src/launcher/cluster-offers.ts'
-import type { ResourceOptions } from '../../src/sessions/resource-options.ts'
+import type { ResourceOptions } from '../../src/placement/resource-options.ts'
 import { durationWords } from '../../src/system/formats/format-duration.ts'
 import {
   clusterChoice,
   type DescribedCluster,
   optionProblems,
-} from '../../src/sessions/cluster-choices.ts'
-import { userLimits } from '../../src/sessions/limits.ts'
+} from '../../src/placement/cluster-choices.ts'
+import { userLimits } from '../../src/placement/limits.ts'
 import { strictly } from '../fixtures/strictly.ts'
 
 const described: DescribedCluster = {

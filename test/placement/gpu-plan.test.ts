@@ -1,5 +1,5 @@
 import t from 'tap'
-import { type GpuClaim, planGpus } from '../../src/sessions/gpu-plan.ts'
+import { type GpuClaim, planGpus } from '../../src/placement/gpu-plan.ts'
 
 const session = (user: string, gpus: number, node = 'a') => ({
   id: `${user}-${gpus}`,

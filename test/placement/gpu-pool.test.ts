@@ -1,13 +1,13 @@
 import t from 'tap'
 import { gpuWork } from '../../src/jobs/held-job.ts'
-import { GpuPool, type GpuWork } from '../../src/sessions/gpu-pool.ts'
-import { Placement } from '../../src/sessions/placement.ts'
+import { GpuPool, type GpuWork } from '../../src/placement/gpu-pool.ts'
+import { Placement } from '../../src/placement/placement.ts'
 import { memberOf } from '../cluster/cluster-of.ts'
 import { nodesWith, reportOf } from '../fixtures/gpus/gpu-report.ts'
 import { workbenchJob } from '../fixtures/jobs/job.ts'
 import { session } from '../fixtures/sessions/session.ts'
 import { silent } from '../fixtures/silent-log.ts'
-import { userLimits } from '../../src/sessions/limits.ts'
+import { userLimits } from '../../src/placement/limits.ts'
 
 const held = (node: string, gpus: number): GpuWork => ({ node, options: { gpus }, waits: false })
 const waiting = (node: string, gpus: number): GpuWork => ({ ...held(node, gpus), waits: true })

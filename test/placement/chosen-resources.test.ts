@@ -1,7 +1,7 @@
 import t from 'tap'
 import { loadConfig } from '../../src/config/load.ts'
-import { Grants, Profiles } from '../../src/sessions/grants.ts'
-import { userLimits } from '../../src/sessions/limits.ts'
+import { Grants, Profiles } from '../../src/placement/grants.ts'
+import { userLimits } from '../../src/placement/limits.ts'
 import { strictly } from '../fixtures/strictly.ts'
 
 const MIB = 2 ** 20

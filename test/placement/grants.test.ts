@@ -1,7 +1,7 @@
 import t from 'tap'
 import { loadConfig } from '../../src/config/load.ts'
-import { Grants, jobLimits, Profiles, sessionLimits } from '../../src/sessions/grants.ts'
-import { userLimits } from '../../src/sessions/limits.ts'
+import { Grants, jobLimits, Profiles, sessionLimits } from '../../src/placement/grants.ts'
+import { userLimits } from '../../src/placement/limits.ts'
 
 const NONE = { cpus: null, memoryBytes: null, processes: null, openFiles: null, nice: null }
 

@@ -2,7 +2,7 @@ import { AtelierError } from '../errors.ts'
 import { durationWords } from '../system/formats/format-duration.ts'
 import type { ResourceOptions } from './resource-options.ts'
 import type { UserLimits } from './limits.ts'
-import type { SessionLimits } from './session.ts'
+import type { SessionLimits } from './session-limits.ts'
 
 /** A resource profile: what a session can use; null means unlimited. */
 export interface Profile {

@@ -13,7 +13,7 @@ import {
 import { smaller } from './cluster-choices.ts'
 import type { Limits, UserLimits } from './limits.ts'
 import type { IdeName } from '../config/ide-names.ts'
-import type { SessionLimits } from './session.ts'
+import type { SessionLimits } from './session-limits.ts'
 
 const MIB = 1024 * 1024
 

@@ -2,8 +2,8 @@ import { fc } from '../fixtures/properties.ts'
 import { strictly } from '../fixtures/strictly.ts'
 import t from 'tap'
 import { loadConfig } from '../../src/config/load.ts'
-import { limitSentence } from '../../src/sessions/limit-sentence.ts'
-import { Limits, nameGroups, stopTimes, userLimits } from '../../src/sessions/limits.ts'
+import { limitSentence } from '../../src/placement/limit-sentence.ts'
+import { Limits, nameGroups, stopTimes, userLimits } from '../../src/placement/limits.ts'
 
 const config = (...settings: string[]) => loadConfig({ settings, dataDirectory: '/d' })
 const configured = (...settings: string[]) => config(...settings).limits

@@ -1,7 +1,8 @@
 import type { Config } from '../config.ts'
 import type { IdeName } from '../config/ide-names.ts'
 import { AtelierError } from '../errors.ts'
-import type { Session, SessionLimits } from './session.ts'
+import type { SessionLimits } from './session-limits.ts'
+import type { ClusterOptions } from '../launcher/cluster-options.ts'
 
 /** How long the groups of a user are cached, in ms. */
 const FRESH_MS = 60_000
@@ -9,6 +10,12 @@ const NEVER = { stopIdleAfter: 0, maximumAge: 0 } as const
 /** The default idle limits, in seconds. The first outlasts a long weekend, and the second frees what others wait for. */
 const STOP_IDLE_AFTER = 4 * 86_400
 const STOP_SCARCE_AFTER = 8 * 3600
+
+/** What decides whether a session holds something scarce. */
+interface SessionPlace {
+  readonly location: { readonly kind: string } | null
+  readonly options: ClusterOptions | null
+}
 
 /** Limits on idle time and age, in ms. For the last two, 0 means never. */
 export interface IdleLimits {
@@ -77,7 +84,7 @@ export class Limits {
    * Returns the idle limits of this user from the cached groups, without waiting. While the groups
    * are unknown, sessions are never stopped. Without `session`, returns those of an ordinary one.
    */
-  idleLimitsOf(user: string, session?: Pick<Session, 'location' | 'options'>): IdleLimits {
+  idleLimitsOf(user: string, session?: SessionPlace): IdleLimits {
     const config = this.#configured()
     const { limits } = config
     const idleAfter = config.sessions.idle_after_seconds * 1000

@@ -5,7 +5,7 @@ import {
   place,
   PLACEMENT_STRATEGIES,
   type PlacementStrategy,
-} from '../../src/sessions/placement-strategies.ts'
+} from '../../src/placement/placement-strategies.ts'
 import { memberOf, META } from '../cluster/cluster-of.ts'
 
 interface Figures {
