@@ -1,10 +1,10 @@
 // The client for users' own computers: one file that needs only Node. Only this file of it accesses the process.
 import { homedir, userInfo } from 'node:os'
 import { Command } from 'commander'
-import { jobCommand } from '../commands/job-command.ts'
-import { loginCommands } from '../commands/login-command.ts'
-import { sessionCommand } from '../commands/session-command.ts'
-import { sshCommands } from '../commands/ssh-command.ts'
+import { jobCommand } from '../commands/users/job-command.ts'
+import { loginCommands } from '../commands/users/login-command.ts'
+import { sessionCommand } from '../commands/users/session-command.ts'
+import { sshCommands } from '../commands/users/ssh-command.ts'
 import type { CliContext } from '../context.ts'
 import { runProgram, withCommands } from '../run-program.ts'
 
