@@ -1,5 +1,5 @@
 import { formatCount } from '../system/formats/format-count.ts'
-import type { Job } from '../launcher/service/job.ts'
+import type { Run } from '../launcher/service/job.ts'
 
 export function lostJobSentence(node: string): string {
   return `The server ${node} is lost. The job may still be running there. Its state is updated when the server returns.`
@@ -58,7 +58,7 @@ export const DOES_NOT_FIT =
 
 /** Explains to the owner how a job has ended; null if there is nothing to add. `lastError` is its last error line. */
 export function endSentence(
-  { status, exitCode, statusMessage }: Pick<Job, 'status' | 'exitCode' | 'statusMessage'>,
+  { status, exitCode, statusMessage }: Pick<Run, 'status' | 'exitCode' | 'statusMessage'>,
   lastError?: string,
 ): string | null {
   if (status === 'Finished' && exitCode === 0) return statusMessage === '' ? null : statusMessage

@@ -2,13 +2,13 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { asAtelierError, type AtelierError } from '../errors.ts'
 import { ImageNotReady } from '../images/site-images.ts'
 import type { Ending } from '../launcher/end-job.ts'
-import { isFinalStatus, type Job, newClusterJobId } from '../launcher/service/job.ts'
+import { isFinalStatus, type Run, newClusterJobId } from '../launcher/service/job.ts'
 import { runningTime } from '../system/running-time.ts'
 import { noResponseSentence, unavailableSentence } from './lost-sentences.ts'
 import { nextStep, type Step } from './next-step.ts'
 import { type Location, savesWorkspace, type Session, type StartFailure } from './session.ts'
 import { isFinal } from '../placement/session-state.ts'
-import { jobFinder, type SessionJobs } from './session-jobs.ts'
+import { runFinder, type SessionRuns } from './session-runs.ts'
 import { SessionOrphans, type SessionOrphansDeps } from './take-back/session-orphans.ts'
 import type { SessionChanges, SessionStore } from './session-store.ts'
 import { isSaving, type Save, savingSentence, withReport } from './workspace-saves.ts'
@@ -17,7 +17,7 @@ import { willResume } from './maintenance-stops.ts'
 import { afterServerFailure } from './server-failures.ts'
 import { toStartFailure, withFirstTry } from './start-failure.ts'
 
-/** A session that has waited this long for its job does not start any more, in ms. */
+/** A session that has waited this long for its run does not start any more, in ms. */
 const START_WITHIN_MS = 12 * 3_600_000
 /** The shortest time between two changes of a row that report the progress of a save, in ms. */
 const PROGRESS_MS = 1000
@@ -28,16 +28,16 @@ const EXPOSED = {
   reasonCode: 'exposed',
 } as const
 
-interface ReconciledJobs extends Pick<
-  SessionJobs,
+interface ReconciledRuns extends Pick<
+  SessionRuns,
   'list' | 'submit' | 'isReady' | 'lastLines' | 'savedBytes' | 'copyOf'
 > {
-  /** Returns where the session's job listens; undefined if that is not known yet. */
-  location(job: Job, session: Session): Promise<Location | undefined>
-  /** Ends a job in any status. With `session`, the session must not have changed since its row was read. */
-  end(job: Job, ending: Ending, session?: Session): Promise<void>
-  isExposed?: SessionJobs['isExposed']
-  programs?: SessionJobs['programs']
+  /** Returns where the session's run listens; undefined if that is not known yet. */
+  location(run: Run, session: Session): Promise<Location | undefined>
+  /** Ends a run in any status. With `session`, the session must not have changed since its row was read. */
+  end(run: Run, ending: Ending, session?: Session): Promise<void>
+  isExposed?: SessionRuns['isExposed']
+  programs?: SessionRuns['programs']
   /** Decides the next step; `nextStep` by default. */
   next?: typeof nextStep
 }
@@ -52,7 +52,7 @@ export function reconcilerOf(cluster: string | null): HintedTask {
 
 interface ReconcileSessionsDeps extends SessionOrphansDeps {
   readonly store: SessionStore
-  readonly jobs: ReconciledJobs
+  readonly runs: ReconciledRuns
   /** Missing for external clusters, where a start does not depend on its node. */
   readonly starts?: {
     /** Moves a session to another node. Returns false if it must fail instead. */
@@ -90,34 +90,34 @@ export class ReconcileSessions implements Task {
    */
   async run(signal: AbortSignal, ids?: ReadonlySet<string>): Promise<void> {
     if (ids === undefined) await this.#orphans.writeBack()
-    // Read the rows first, so that the list of jobs cannot miss the job of a session.
+    // Read the rows first, so that the list of runs cannot miss the run of a session.
     const sessions = this.#deps.sessionCache.some(ids).filter((each) => this.#deps.isOwn(each))
     const probeKeys = new Set(sessions.map(probeKey))
     for (const known of [this.#waitingSince, this.#saves]) {
       for (const key of known.keys())
         if (isAbout(key, ids) && !probeKeys.has(key)) known.delete(key)
     }
-    const jobs = await this.#deps.jobs.list(ids).catch(async (error: unknown) => {
+    const runs = await this.#deps.runs.list(ids).catch(async (error: unknown) => {
       await this.#recordWaitReason(sessions)
       throw error
     })
-    const jobOf = jobFinder(jobs)
+    const runOf = runFinder(runs)
     for (const session of sessions) {
       if (this.#busy.has(session.id)) continue
       const since = this.#waitingSince.get(probeKey(session))
-      const job = jobOf(session)
+      const run = runOf(session)
       const now = runningTime()
       const step =
-        this.#deps.jobs.next?.(session, job, now, since, this.#deps.limits()) ??
-        nextStep(session, job, now, since, this.#deps.limits())
+        this.#deps.runs.next?.(session, run, now, since, this.#deps.limits()) ??
+        nextStep(session, run, now, since, this.#deps.limits())
       if (step.do !== 'nothing') void this.#take(session, step, signal)
     }
-    if (ids === undefined) await this.#orphans.check(jobs)
+    if (ids === undefined) await this.#orphans.check(runs)
   }
 
   /** Takes back the sessions that the database has forgotten. Returns false if one is left. Throws like `run`. */
   async takeBack(): Promise<boolean> {
-    return (await this.#orphans.writeBack()) && this.#orphans.check(await this.#deps.jobs.list())
+    return (await this.#orphans.writeBack()) && this.#orphans.check(await this.#deps.runs.list())
   }
 
   async #take(session: Session, step: Step, signal: AbortSignal): Promise<void> {
@@ -141,35 +141,35 @@ export class ReconcileSessions implements Task {
       const reason = 'It did not start within 12 hours. Start it again if you still need it.'
       await this.#write(session, { state: 'Failed', reason })
     } else if (step.do === 'submit') {
-      const job = await this.#deps.jobs.submit(session)
-      await this.#write(session, { jobId: job.id, ...newClusterJobId(session, job), reason: null })
-    } else if (step.do === 'note-id' || (step.do === 'probe' && session.jobId !== step.job.id)) {
-      // A simultaneous change of the row, such as a new name, prevented the job's id from being
+      const run = await this.#deps.runs.submit(session)
+      await this.#write(session, { jobId: run.id, ...newClusterJobId(session, run), reason: null })
+    } else if (step.do === 'note-id' || (step.do === 'probe' && session.jobId !== step.run.id)) {
+      // A simultaneous change of the row, such as a new name, prevented the run's id from being
       // written. Or the id has changed with the default cluster.
-      await this.#write(session, { jobId: step.job.id })
+      await this.#write(session, { jobId: step.run.id })
     } else if (step.do === 'probe') {
-      await this.#awaitReady(session, step.job, signal)
+      await this.#awaitReady(session, step.run, signal)
     } else if (
       (step.do === 'stop' || step.do === 'kill') &&
       (await this.#isSaving(session, signal))
     ) {
       await delay(PROGRESS_MS, undefined, { signal })
     } else if (step.do === 'kill') {
-      await this.#deps.jobs.end(step.job, 'kill', session)
+      await this.#deps.runs.end(step.run, 'kill', session)
     } else if (step.do === 'stop') {
       if (this.#waitingSince.has(probeKey(session))) return
-      await this.#deps.jobs.end(step.job, 'stop', session)
+      await this.#deps.runs.end(step.run, 'stop', session)
       this.#waitingSince.set(probeKey(session), runningTime())
     } else if (step.do === 'recover') {
-      await this.#write(session, afterServerFailure(session, new Date(step.job.lastUpdateTime)))
+      await this.#write(session, afterServerFailure(session, new Date(step.run.lastUpdateTime)))
     } else if (step.do === 'set') {
       const logTail = step.withLog
-        ? await this.#deps.jobs.lastLines(session, step.withLog)
+        ? await this.#deps.runs.lastLines(session, step.withLog)
         : undefined
-      // Kill the job before the row is final: the owner can remove a final session at once, and
-      // then the job would be unknown.
+      // Kill the run before the row is final: the owner can remove a final session at once, and
+      // then the run would be unknown.
       if (step.withLog && !isFinalStatus(step.withLog.status)) {
-        await this.#deps.jobs.end(step.withLog, 'kill', session)
+        await this.#deps.runs.end(step.withLog, 'kill', session)
       }
       const failure = toStartFailure(step)
       if (failure && (await this.#deps.starts?.retry(session, failure))) return
@@ -189,9 +189,9 @@ export class ReconcileSessions implements Task {
   async #isSaving(session: Session, signal: AbortSignal): Promise<boolean> {
     if (!savesWorkspace(session) || session.desired !== 'stopped') return false
     const key = probeKey(session)
-    const bytes = await this.#deps.jobs.savedBytes(session, signal)
+    const bytes = await this.#deps.runs.savedBytes(session, signal)
     const now = runningTime()
-    // Another node, or this one before its restart, has asked for the stop. A second request would kill a job on another host.
+    // Another node, or this one before its restart, has asked for the stop. A second request would kill a run on another host.
     if (bytes !== undefined && !this.#waitingSince.has(key)) this.#waitingSince.set(key, now)
     const save = withReport(this.#saves.get(key), bytes ?? 0, now)
     this.#saves.set(key, save)
@@ -204,7 +204,7 @@ export class ReconcileSessions implements Task {
 
   // Probes repeatedly within one step, so that the state changes at most 0.1 s after the IDE is
   // ready.
-  async #awaitReady(session: Session, job: Job, signal: AbortSignal): Promise<void> {
+  async #awaitReady(session: Session, run: Run, signal: AbortSignal): Promise<void> {
     const since = this.#waitingSince.get(probeKey(session)) ?? runningTime()
     this.#waitingSince.set(probeKey(session), since)
     const deadline = Date.now() + this.period
@@ -213,21 +213,21 @@ export class ReconcileSessions implements Task {
       Date.now() < deadline &&
       this.#deps.sessionCache.get(session.id)?.version === session.version
     ) {
-      location ??= await this.#deps.jobs.location(job, session)
-      if (location !== undefined && (await this.#deps.jobs.isReady(session, location, signal))) {
-        const isExposed = await (this.#deps.jobs.isExposed?.(session, location, signal) ?? false)
+      location ??= await this.#deps.runs.location(run, session)
+      if (location !== undefined && (await this.#deps.runs.isReady(session, location, signal))) {
+        const isExposed = await (this.#deps.runs.isExposed?.(session, location, signal) ?? false)
         if (isExposed === undefined) return
         if (isExposed) {
           const facts = { session: session.id, app: session.ide, cluster: session.cluster }
           this.#deps.log.warn(facts, 'other accounts can use an app; run "atelier app check"')
         }
-        const programs = (await this.#deps.jobs.programs?.(job)) ?? null
+        const programs = (await this.#deps.runs.programs?.(run)) ?? null
         await this.#write(session, {
           state: 'Active',
           ...(isExposed ? EXPOSED : { reason: null }),
           location,
-          jobId: job.id,
-          ...newClusterJobId(session, job),
+          jobId: run.id,
+          ...newClusterJobId(session, run),
           programs,
         })
         await this.#deps.starts?.succeeded(session)

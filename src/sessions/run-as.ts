@@ -22,12 +22,12 @@ export interface ScriptKind {
   readonly runsOnFullDisk?: boolean
 }
 
-/** Runs scripts as jobs of the Launcher, because only the Launcher can run as any account. Returns what the script printed. */
+/** Runs scripts through the Launcher, because only the Launcher can run as any account. Returns what the script printed. */
 export function runAsBy(
   deps: {
     readonly launcher: Pick<Launcher, 'submit' | 'output' | 'get' | 'control'>
     readonly homeOf: (user: string) => Promise<string>
-    /** The Launcher cluster that runs jobs on this server, if it is not the default one. */
+    /** The Launcher cluster of sessions on this server, if it is not the default one. */
     readonly cluster?: string | undefined
   },
   kind: ScriptKind,
@@ -35,7 +35,7 @@ export function runAsBy(
   const { launcher, homeOf, cluster } = deps
   const { name } = kind
   return async (user, script, environment = {}) => {
-    const job = await launcher.submit(
+    const run = await launcher.submit(
       {
         user,
         cluster,
@@ -50,13 +50,13 @@ export function runAsBy(
     )
     try {
       return await collectPrinted(kind, async function* (over) {
-        for await (const { type, output } of launcher.output(job.id, over)) {
+        for await (const { type, output } of launcher.output(run.id, over)) {
           if (type !== 'stderr') yield output
         }
       })
     } finally {
-      // Most jobs have ended by now. The others exceeded a limit.
-      await endJob(launcher, job, 'kill').catch(() => undefined)
+      // Most runs have ended by now. The others exceeded a limit.
+      await endJob(launcher, run, 'kill').catch(() => undefined)
     }
   }
 }

@@ -12,7 +12,7 @@ export function afterServerFailure(session: Session, endedAt: Date): SessionChan
   const { node, startedAt, serverFailures: before = 0 } = session
   const wasStable = endedAt.getTime() - startedAt.getTime() >= STABLE_MS
   const serverFailures = wasStable ? 1 : before + 1
-  // If the server returns after all, its node stops the job of such a row.
+  // If the server returns after all, its node stops the run of such a row.
   const ended = { desired: 'stopped', location: null, serverFailures } as const
   if (serverFailures > MAX_RESTARTS) {
     const reason = `Its server has failed ${serverFailures} times in a row, last ${node}. The session may be the cause, so it does not start again automatically.`

@@ -5,12 +5,12 @@ import type { Session, StartFailure } from './session.ts'
 /** Returns the failure with which a step ends a start, if the start could succeed on another node. */
 export function toStartFailure(step: Step): StartFailure | undefined {
   if (step.do !== 'set' || step.withLog === undefined || step.reason === null) return undefined
-  const { reason, reasonCode, withLog: job } = step
+  const { reason, reasonCode, withLog: run } = step
   // After a failover, a session that its owner has stopped may be Starting again.
-  const wasEnded = job.status === 'Killed' || job.statusCode === INTERRUPTED_CODE
+  const wasEnded = run.status === 'Killed' || run.statusCode === INTERRUPTED_CODE
   const isFailure = reasonCode === 'start-timeout' || (reasonCode === 'ended-early' && !wasEnded)
   return isFailure
-    ? { reason, reasonCode, ranUserCode: job.statusCode !== NOT_STARTED_CODE }
+    ? { reason, reasonCode, ranUserCode: run.statusCode !== NOT_STARTED_CODE }
     : undefined
 }
 

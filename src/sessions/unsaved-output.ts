@@ -1,7 +1,7 @@
 import type { Task } from '../system/task.ts'
 import type { Activity } from './idle/activity.ts'
 import type { SessionCache } from './session-cache.ts'
-import type { SessionJobs } from './session-jobs.ts'
+import type { SessionRuns } from './session-runs.ts'
 import type { SessionStore } from './session-store.ts'
 import type { Session } from './session.ts'
 
@@ -11,7 +11,7 @@ interface ReportUnsavedOutputDeps {
   readonly node: string
   readonly sessionCache: SessionCache
   readonly activity: Activity
-  readonly jobs: Pick<SessionJobs, 'hasUnsavedOutput'>
+  readonly runs: Pick<SessionRuns, 'hasUnsavedOutput'>
   readonly store: Pick<SessionStore, 'update'>
 }
 
@@ -42,11 +42,11 @@ export class ReportUnsavedOutput implements Task {
   }
 
   async #check(session: Session, signal: AbortSignal): Promise<void> {
-    const { activity, jobs, store, sessionCache } = this.#deps
+    const { activity, runs, store, sessionCache } = this.#deps
     const isReported = session.reasonCode === 'unsaved-output'
     // The IDE's own page warns a user who is there.
     if (!isReported && Date.now() - activity.lastUsed(session).getTime() < this.period) return
-    const answer = await jobs.hasUnsavedOutput(session, signal)
+    const answer = await runs.hasUnsavedOutput(session, signal)
     if (answer === null) this.#withoutOutput.set(session.id, session.epoch)
     const isUnsaved = answer ?? isReported
     if (isUnsaved) activity.computed(session.id)

@@ -1,4 +1,4 @@
-import type { Job } from '../launcher/service/job.ts'
+import type { Run } from '../launcher/service/job.ts'
 import { savesWorkspace, type Session } from './session.ts'
 
 /** How long a save that has begun may pause, in ms. A file server may need this long to accept the last gigabytes. */
@@ -35,10 +35,10 @@ export function savingSentence({ bytes }: Save): string {
   return `R is saving its workspace: ${size} so far.`
 }
 
-/** True if the job of a session that was in use has ended without saving the workspace. */
+/** True if the run of a session that was in use has ended without saving the workspace. */
 export function losesWorkspace(
   session: Pick<Session, 'ide' | 'location'>,
-  { exitCode }: Pick<Job, 'exitCode'>,
+  { exitCode }: Pick<Run, 'exitCode'>,
 ): boolean {
   return savesWorkspace(session) && session.location !== null && exitCode !== 0
 }

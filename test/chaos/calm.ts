@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { until } from '../fixtures/until.ts'
-import type { NodeView, Recorder, SeenJob, SeenSession, View } from './history.ts'
+import type { NodeView, Recorder, SeenRun, SeenSession, View } from './history.ts'
 import { disagreements, unsettled } from './rules/agreement.ts'
 import { idesOf, waitedIn } from './rules/facts.ts'
 import type { Server } from './site/server.ts'
@@ -79,7 +79,7 @@ async function nodeViewOf({ administrator, users }: CalmDeps, server: Server): P
   }
   const [sessions, jobs, nodes] = await Promise.all([
     list<SeenSession>('/sessions?user=*&limit=200'),
-    list<SeenJob>('/jobs?user=*&limit=200&state=Pending,Running,Suspended,Lost'),
+    list<SeenRun>('/jobs?user=*&limit=200&state=Pending,Running,Suspended,Lost'),
     list<NodeView['nodes'][number]>('/nodes'),
   ])
   const tokens = users

@@ -20,7 +20,7 @@ export type SeenSession = Pick<
 >
 
 /** The name of a job is the mark with which its process signs its output. */
-export type SeenJob = Pick<
+export type SeenRun = Pick<
   JobJson,
   'id' | 'user' | 'name' | 'node' | 'state' | 'desired' | 'reason' | 'exitCode'
 >
@@ -71,7 +71,7 @@ export interface Use {
 export interface NodeView {
   readonly sessions: readonly SeenSession[]
   /** The jobs that have not ended. */
-  readonly jobs: readonly SeenJob[]
+  readonly jobs: readonly SeenRun[]
   readonly nodes: readonly { name: string; state: string; draining: boolean }[]
   /** The status of a request with each API token. */
   readonly tokens: Readonly<Record<string, number>>
@@ -106,7 +106,7 @@ interface Events extends LabEvents {
   'job-read': {
     readonly user: string
     readonly mark: string
-    readonly job?: SeenJob
+    readonly job?: SeenRun
     readonly output?: string
   }
   'ide-began': {

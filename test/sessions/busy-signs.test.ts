@@ -45,7 +45,7 @@ for (const [what, load, own, expected] of [
   ],
 ] as const) {
   t.test(what, async (t) => {
-    const signs = new BusySigns({ usage: { load: () => load }, jobs: { isBusy: async () => own } })
+    const signs = new BusySigns({ usage: { load: () => load }, runs: { isBusy: async () => own } })
     const cause = await signs.findCause(active, 60_000, signal)
     t.equal(cause && cause.sign, expected)
   })
@@ -55,7 +55,7 @@ t.test('the load of the last minute at most counts, also without an address', as
   const windows: number[] = []
   const signs = new BusySigns({
     usage: { load: (_, window) => (windows.push(window), rests) },
-    jobs: { isBusy: async () => false },
+    runs: { isBusy: async () => false },
   })
   for (const window of [5000, 3_600_000]) {
     t.equal(await signs.findCause({ ...active, location: null }, window, signal), undefined)

@@ -46,7 +46,7 @@ function nodeOf(t: Test, changes: Partial<Session & IdleLimits>) {
     watch: new IdleWatch({ activity, limits, isLive: () => true }),
     signs: new BusySigns({
       usage: { load: () => ({ cpuPercent: 0, terminalPrograms: 0 }) },
-      jobs: { isBusy: () => (state.probes++, state.answer()) },
+      runs: { isBusy: () => (state.probes++, state.answer()) },
     }),
     store: {
       some: async (ids: readonly string[]) => {

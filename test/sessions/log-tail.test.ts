@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { fc, runs } from '../fixtures/properties.ts'
 import t from 'tap'
-import { logTail } from '../../src/sessions/session-jobs.ts'
+import { logTail } from '../../src/sessions/session-runs.ts'
 
 t.test('removes secrets and colours from the log tail, and limits its length', async (t) => {
   const secret = 's3cr3t'

@@ -6,7 +6,7 @@ import { BusySigns, MarkIdle } from '../../src/sessions/idle/idle-sessions.ts'
 import { IdleWatch } from '../../src/sessions/idle/idle-watch.ts'
 import { ReconcileSessions } from '../../src/sessions/reconcile-sessions.ts'
 import { SessionCache } from '../../src/sessions/session-cache.ts'
-import { SessionJobs } from '../../src/sessions/session-jobs.ts'
+import { SessionRuns } from '../../src/sessions/session-runs.ts'
 import { SessionReports } from '../../src/sessions/session-reports.ts'
 import type { Session } from '../../src/sessions/session.ts'
 import { Usage } from '../../src/sessions/usage.ts'
@@ -42,7 +42,7 @@ t.test(
       cluster: null,
       isOwn: () => true,
       sessionCache: cacheOf(100, () => ({ state: 'Active' })),
-      jobs: new SessionJobs({ launcher, cluster: 'c' } as never),
+      runs: new SessionRuns({ launcher, cluster: 'c' } as never),
       store: { update: async (id: string) => void changed.push(id) } as never,
       limits: () => ({ startTimeout: 1000, stopTimeout: 1000 }),
       log: silent,
@@ -91,7 +91,7 @@ t.test(
       ...idleDeps(),
       signs: new BusySigns({
         usage: { load: () => undefined },
-        jobs: { isBusy: () => new Promise((resolve) => answers.push(resolve)) },
+        runs: { isBusy: () => new Promise((resolve) => answers.push(resolve)) },
       }),
       store: { some: async () => [], update: async () => undefined },
       canSee: async () => {},

@@ -163,7 +163,7 @@ t.test('a session says why its job waits, until it runs', async (t) => {
   const told = { do: 'set', state: 'Starting', reason: waitsFor }
   t.same(next({}, pending, nothing), told)
   t.same(next({ reason: waitsFor }, pending, nothing), nothing)
-  const probe: Step = { do: 'probe', job: running }
+  const probe: Step = { do: 'probe', run: running }
   t.same(next({ reason: waitsFor }, running, probe), { ...told, reason: null })
   t.same(next({}, running, probe), probe)
   t.same(next({}, job({ statusMessage: 'It runs.' }), probe), probe)

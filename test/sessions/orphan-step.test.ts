@@ -12,7 +12,7 @@ function stepOf(
 ): string {
   const { status = 'Running', ...facts } = more
   const step = orphanStep(
-    { job: launcherJob({ status }), session: session().id, epoch: 2 },
+    { run: launcherJob({ status }), session: session().id, epoch: 2 },
     {
       row: row && session({ epoch: 2, state: 'Active', jobId: 'L1', ...row }),
       isOwn: true,

@@ -4,7 +4,7 @@ import type { Job } from '../../src/launcher/service/job.ts'
 import { ReconcileSessions } from '../../src/sessions/reconcile-sessions.ts'
 import { SessionCache } from '../../src/sessions/session-cache.ts'
 import type { SessionCopy } from '../../src/sessions/take-back/session-copy.ts'
-import type { SessionJob } from '../../src/sessions/session-jobs.ts'
+import type { SessionRun } from '../../src/sessions/session-runs.ts'
 import type { SessionChanges, SessionStore } from '../../src/sessions/session-store.ts'
 import type { Session } from '../../src/sessions/session.ts'
 import { logFields } from '../fixtures/log-fields.ts'
@@ -17,8 +17,8 @@ export const LOCATION = { kind: 'socket', path: '/run/ide.sock' } as const
 export const LIMITS = { startTimeout: 60_000, stopTimeout: 10_000 }
 
 /** Returns a job of the first run of the session, as the Launcher lists it. */
-export function listed(changes: Partial<Job> = {}, epoch = 1, id = ID): SessionJob {
-  return { session: id, epoch, job: job({ tags: [`key:${id}.${epoch}`], ...changes }) }
+export function listed(changes: Partial<Job> = {}, epoch = 1, id = ID): SessionRun {
+  return { session: id, epoch, run: job({ tags: [`key:${id}.${epoch}`], ...changes }) }
 }
 
 function memoryStore(sessions: readonly Session[]) {
@@ -49,7 +49,7 @@ function memoryStore(sessions: readonly Session[]) {
 /** Returns the reconciler of a node, with its database and its Launcher in memory. */
 export function reconcilerWith(
   sessions: readonly Session[],
-  found: readonly SessionJob[] = [],
+  found: readonly SessionRun[] = [],
   cluster: string | null = null,
 ) {
   const store = memoryStore(sessions)
@@ -57,20 +57,20 @@ export function reconcilerWith(
   sessionCache.apply(sessions)
   const { log, logged } = logFields()
   const launcher = { found, copies: new Map<string, SessionCopy>(), requests: [] as string[] }
-  const jobs: Deps['jobs'] = {
+  const jobs: Deps['runs'] = {
     list: async (ids) => launcher.found.filter((each) => ids?.has(each.session) ?? true),
     submit: async ({ id, epoch }) => {
       launcher.requests.push('submit')
       const submitted = listed({ clusterJobId: '77' }, epoch, id)
       launcher.found = [...launcher.found, submitted]
-      return submitted.job
+      return submitted.run
     },
     end: async ({ id }, ending) => void launcher.requests.push(`${ending} ${id}`),
     location: async () => LOCATION,
     isReady: async () => true,
     lastLines: async () => 'its last words',
     savedBytes: async () => undefined,
-    copyOf: async (each) => launcher.copies.get(each.job.id),
+    copyOf: async (each) => launcher.copies.get(each.run.id),
   }
   const again: string[] = []
   const events = new EventEmitter().on('again', (id: string) => again.push(id))
@@ -80,7 +80,7 @@ export function reconcilerWith(
     isOwn: ({ node }) => node === NODE,
     store: store as Partial<SessionStore> as SessionStore,
     sessionCache,
-    jobs,
+    runs: jobs,
     limits: () => LIMITS,
     log,
     again: (id) => void events.emit('again', id),

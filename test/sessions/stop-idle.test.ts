@@ -39,7 +39,7 @@ function stopping(limits: { stopIdleAfter: number; maximumAge: number }) {
     watch,
     signs: new BusySigns({
       usage: { load: () => ({ cpuPercent: 0, terminalPrograms: 0 }) },
-      jobs: { isBusy: () => Promise.resolve(false) },
+      runs: { isBusy: () => Promise.resolve(false) },
     }),
     store: {
       some: () => Promise.resolve([unused]),

@@ -17,7 +17,7 @@ function nodeWith(t: Test, changes: Partial<Session> = {}) {
     node: session().node,
     sessionCache,
     activity,
-    jobs: { hasUnsavedOutput: async () => answer },
+    runs: { hasUnsavedOutput: async () => answer },
     store: {
       update: async (_, version, to) =>
         (row = { ...row, reasonCode: null, ...to, version: version + 1 }),

@@ -8,7 +8,7 @@ import { jobFor } from './others-jobs.ts'
 
 export interface JobTaskDeps extends Pick<JobDeps, 'workbenchJobs'> {
   /** Has a Launcher stop one task of a Launcher job. */
-  readonly stopTask: (launcherJob: string, index: number) => Promise<void>
+  readonly stopTask: (runId: string, index: number) => Promise<void>
 }
 
 const listJobTasks = {

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
-import type { Job } from '../../launcher/service/job.ts'
+import type { Run } from '../../launcher/service/job.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import type { LauncherClusters } from '../../launcher/service/launcher.ts'
 
@@ -151,7 +151,7 @@ export class ClusterOutlook {
     this.#keep(cluster, [...found.jobs, ...others.filter((job) => job !== undefined)])
   }
 
-  #keep(cluster: string | null, found: readonly Job[]): void {
+  #keep(cluster: string | null, found: readonly Run[]): void {
     const jobs = new Map(found.map((job) => [job.id, outlookOf(job)]))
     const started = found.filter(({ status }) => status !== 'Pending').map(({ id }) => id)
     const limits = new Map(found.map((job) => [job.id, givenLimits(job)]))
@@ -159,7 +159,7 @@ export class ClusterOutlook {
   }
 }
 
-function outlookOf(job: Job & JobOutlook): Outlook {
+function outlookOf(job: Run & JobOutlook): Outlook {
   const { host, status, statusMessage, waitsFor, expectedStart, endsAt } = job
   const isWaiting = status === 'Pending'
   return {
@@ -170,7 +170,7 @@ function outlookOf(job: Job & JobOutlook): Outlook {
   }
 }
 
-function givenLimits({ resourceLimits = [] }: Job): GivenLimits {
+function givenLimits({ resourceLimits = [] }: Run): GivenLimits {
   const amount = (wanted: string, unit: number) => {
     const value = Number(resourceLimits.find(({ type }) => type === wanted)?.value) * unit
     return value > 0 && Number.isFinite(value) ? value : null

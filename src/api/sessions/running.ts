@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { SessionJobs } from '../../sessions/session-jobs.ts'
+import type { SessionRuns } from '../../sessions/session-runs.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { Usage } from '../../sessions/usage.ts'
 import { textList } from '../response-fields.ts'
@@ -7,7 +7,7 @@ import type { Api } from '../api.ts'
 
 export interface RunningDeps {
   readonly sessions: Pick<Sessions, 'findSession'>
-  readonly jobs: Pick<SessionJobs, 'running'>
+  readonly runs: Pick<SessionRuns, 'running'>
   readonly usage: Pick<Usage, 'of'>
 }
 
@@ -35,10 +35,10 @@ const getRunning = {
 } as const
 
 /** `GET /sessions/:id/running`: tells what runs in a session, before its owner stops it. */
-export function runningRoutes(api: Api, { sessions, jobs, usage }: RunningDeps): void {
+export function runningRoutes(api: Api, { sessions, runs, usage }: RunningDeps): void {
   api.add('read', getRunning, async ({ user, params }) => {
     const session = await sessions.findSession(user, params.id)
-    const notebooks = await jobs.running(session, new AbortController().signal)
+    const notebooks = await runs.running(session, new AbortController().signal)
     const terminalPrograms = usage.of(session)?.terminalPrograms ?? null
     return { status: 200, body: { notebooks, terminalPrograms } }
   })

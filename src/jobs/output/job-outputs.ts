@@ -111,7 +111,7 @@ export class JobOutputs {
     if (jobId === null || this.#stopping.signal.aborted || this.#followed.has(id)) return
     const files = this.#deps.filesOf(id)
     const deps = {
-      launcherJob: jobId,
+      runId: jobId,
       files,
       launcher: this.#deps.launcher,
       log: this.#deps.log,
@@ -176,10 +176,10 @@ export class JobOutputs {
   /** Like `ended`, for a job whose end is in the database. The Launcher may then delete its own copy of the output. */
   async recorded(id: string): Promise<void> {
     await this.ended(id)
-    const launcherJob = this.#storedTwice.get(id)
-    if (launcherJob === undefined) return
+    const runId = this.#storedTwice.get(id)
+    if (runId === undefined) return
     this.#storedTwice.delete(id)
-    await this.#deps.launcher.discardOutput(launcherJob).catch((error: unknown) => {
+    await this.#deps.launcher.discardOutput(runId).catch((error: unknown) => {
       this.#deps.log.debug({ err: error, job: id }, 'the copy of an output stays until it expires')
     })
   }
@@ -193,7 +193,7 @@ export class JobOutputs {
   }
 
   /** Only time in which output could arrive and be stored counts as quiet, so not an outage of the Launcher or a full disk. */
-  async #untilQuiet({ output, kept }: Followed, launcherJob: string): Promise<void> {
+  async #untilQuiet({ output, kept }: Followed, runId: string): Promise<void> {
     let isOver = false
     const over = kept.then(() => (isOver = true))
     for (let quiet = 0; quiet < CHECKS && !isOver;) {
@@ -205,7 +205,7 @@ export class JobOutputs {
       const wait = () => delay(this.#patience / CHECKS / 2, undefined, { signal })
       const check = wait()
         .then(() => {
-          this.#deps.launcher.get(launcherJob).then(
+          this.#deps.launcher.get(runId).then(
             () => (isAnswered = true),
             () => undefined,
           )

@@ -58,7 +58,7 @@ const WRITE_AGAIN_MS = 1000
 interface OutputCollectorDeps {
   /** The id of the Workbench job. */
   readonly id: string
-  readonly launcherJob: string
+  readonly runId: string
   readonly files: OutputFiles
   readonly launcher: Pick<LauncherClusters, 'get' | 'output'>
   /** Returns how large the output may become, if it has `size` bytes and `needed` with its next piece. */
@@ -184,14 +184,14 @@ export class OutputCollector {
     signal: AbortSignal,
     take: (type: JobOutput['type'], bytes: Buffer) => Promise<boolean>,
   ): Promise<boolean> {
-    const { launcher, launcherJob } = this.#deps
+    const { launcher, runId } = this.#deps
     // Leaving the loop would otherwise wait for the next piece.
     const left = new AbortController()
     try {
       const text = new TextPieces()
       const until = AbortSignal.any([signal, left.signal])
       this.#scanner.rewind()
-      for await (const piece of launcher.output(launcherJob, until)) {
+      for await (const piece of launcher.output(runId, until)) {
         this.#taken++
         this.#scanner.take(piece.type, piece.output)
         if (!(await take(piece.type, text.bytes(piece)))) return true
@@ -265,7 +265,7 @@ export class OutputCollector {
 
   async #hasEnded(): Promise<boolean> {
     try {
-      const job = await this.#deps.launcher.get(this.#deps.launcherJob)
+      const job = await this.#deps.launcher.get(this.#deps.runId)
       return job === undefined || isFinalStatus(job.status)
     } catch {
       return false

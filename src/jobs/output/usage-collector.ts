@@ -9,7 +9,7 @@ import { UsageWriter, type UsageTotals } from './usage-writer.ts'
 const AGAIN_MS = 2000
 
 interface UsageCollectorDeps {
-  readonly launcherJob: string
+  readonly runId: string
   readonly files: OutputFiles
   readonly launcher: Pick<LauncherClusters, 'usageOf'>
   /** Called with each measurement. */
@@ -49,13 +49,13 @@ export class UsageCollector {
     while (!signal.aborted) {
       try {
         this.#writer ??= await UsageWriter.open(this.#deps.files)
-        for await (const usage of this.#deps.launcher.usageOf(this.#deps.launcherJob, signal)) {
+        for await (const usage of this.#deps.launcher.usageOf(this.#deps.runId, signal)) {
           this.#deps.measured?.(usage)
           await this.#writer.take({ ...usage, at: Date.now() })
         }
       } catch (error) {
         this.#deps.log.debug(
-          { err: error, job: this.#deps.launcherJob },
+          { err: error, job: this.#deps.runId },
           'cannot store the resource use of a job',
         )
       }

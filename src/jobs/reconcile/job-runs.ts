@@ -5,7 +5,7 @@ import { endJob, type Ending } from '../../launcher/end-job.ts'
 import { type RowCopies, submissionKey } from '../../launcher/row-copies.ts'
 import { keepOutputTag } from '../../launcher/service/plugin-requests.ts'
 import {
-  type Job,
+  type Run,
   type JobSpec,
   NOT_STARTED_CODE,
   STATE_FIELDS,
@@ -15,15 +15,15 @@ import { LOCAL_CLUSTER } from '../../launcher/service/service.ts'
 import { jobLimits } from '../../placement/grants.ts'
 import type { JobCommand } from '../command/job-command.ts'
 import { copyOfJob, type JobCopy, jobKey } from '../take-back/job-copy.ts'
-import type { SeenJob } from './next-job-step.ts'
+import type { SeenRun } from './next-job-step.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
 
 const ACTIVE = ['Pending', 'Running', 'Suspended'] as const
 const EVERY_CLUSTER = '*'
 
-export interface FoundJob {
+export interface FoundRun {
   readonly id: string
-  readonly job: Job
+  readonly job: Run
 }
 
 /** The Launcher's answer about its jobs that have not ended. */
@@ -31,7 +31,7 @@ export interface LauncherLook {
   /** True if the Launcher cluster of this job responded. */
   hasResponseFor(job: WorkbenchJob): boolean
   /** The jobs that have not ended. */
-  readonly active: readonly FoundJob[]
+  readonly active: readonly FoundRun[]
 }
 
 /** The result if the Launcher does not respond. */
@@ -76,17 +76,17 @@ export class JobRuns {
     )
     return {
       hasResponseFor: ({ cluster }) => answering.has(cluster ?? standard ?? ''),
-      active: foundJobs(jobs),
+      active: foundRuns(jobs),
     }
   }
 
   /** Returns the Launcher clusters, each with a function that lists all its jobs briefly. Both throw LAUNCHER_UNAVAILABLE. */
-  async all(): Promise<readonly { cluster: string; list: () => Promise<readonly FoundJob[]> }[]> {
+  async all(): Promise<readonly { cluster: string; list: () => Promise<readonly FoundRun[]> }[]> {
     const { clusters } = await this.#deps.launcher.status()
     return clusters.map(({ name: cluster }) => ({
       cluster,
       list: async () =>
-        foundJobs(
+        foundRuns(
           (await this.#deps.launcher.find({ cluster, tags: [this.#tag], fields: STATE_FIELDS }))
             .jobs,
         ),
@@ -94,14 +94,14 @@ export class JobRuns {
   }
 
   /** Returns the epoch with which a Launcher job was submitted; undefined if it was submitted for another Workbench job. */
-  epochOf({ id, job }: FoundJob): number | undefined {
+  epochOf({ id, job }: FoundRun): number | undefined {
     const key = submissionKey(job) ?? ''
     const epoch = Number(key.split('.').at(-1))
     return key === jobKey({ id, epoch }) ? epoch : undefined
   }
 
   /** Returns the copy of its row that a Launcher job carries; undefined if it has no valid one. */
-  async copyOf(found: FoundJob): Promise<JobCopy | undefined> {
+  async copyOf(found: FoundRun): Promise<JobCopy | undefined> {
     const epoch = this.epochOf(found)
     if (epoch === undefined) return undefined
     const whole = await this.#deps.launcher.get(found.job.id)
@@ -112,7 +112,7 @@ export class JobRuns {
    * Returns the current state of a job, even if it has ended. Asks the Launcher if `look` does not
    * contain the job.
    */
-  async see(job: WorkbenchJob, look: LauncherLook): Promise<SeenJob> {
+  async see(job: WorkbenchJob, look: LauncherLook): Promise<SeenRun> {
     if (!look.hasResponseFor(job)) return 'unknown'
     const active = look.active.find((found) => found.id === job.id && found.job.user === job.user)
     if (active !== undefined) return active.job
@@ -126,7 +126,7 @@ export class JobRuns {
         ...(cluster !== undefined && { cluster }),
       })
       // A job may return to the node on which its start has failed.
-      const isEarlierTry = (each: Job) =>
+      const isEarlierTry = (each: Run) =>
         each.statusCode === NOT_STARTED_CODE && submissionKey(each) !== jobKey(job)
       const own = jobs.find((each) => each.user === job.user && !isEarlierTry(each))
       return own ?? (unavailable.length > 0 ? 'unknown' : 'none')
@@ -138,7 +138,7 @@ export class JobRuns {
   /**
    * Submits the job, only once per epoch even if called repeatedly. Throws if the job cannot run.
    */
-  async submit(job: WorkbenchJob): Promise<Job> {
+  async submit(job: WorkbenchJob): Promise<Run> {
     if (job.cluster === this.#deps.closedCluster) {
       throw new AtelierError(
         'CLUSTER_UNKNOWN',
@@ -172,12 +172,12 @@ export class JobRuns {
   }
 
   /** Ends the Launcher job, whether it waits or runs. */
-  async end(job: Job, ending: Ending): Promise<void> {
+  async end(job: Run, ending: Ending): Promise<void> {
     await endJob(this.#deps.launcher, job, ending)
   }
 }
 
-function foundJobs(jobs: readonly Job[]): readonly FoundJob[] {
+function foundRuns(jobs: readonly Run[]): readonly FoundRun[] {
   return jobs.flatMap((job) => {
     const id = workbenchId(job)
     return id === undefined ? [] : [{ id, job }]
@@ -185,7 +185,7 @@ function foundJobs(jobs: readonly Job[]): readonly FoundJob[] {
 }
 
 /** Returns the id of the Workbench job that this Launcher job runs, if any. */
-export function workbenchId({ tags }: Pick<Job, 'tags'>): string | undefined {
+export function workbenchId({ tags }: Pick<Run, 'tags'>): string | undefined {
   const tag = 'workbench-job:'
   return tags.find((each) => each.startsWith(tag))?.slice(tag.length)
 }

@@ -1,7 +1,7 @@
 import { asAtelierError, type AtelierError, type ErrorCode } from '../../errors.ts'
 import { ImageNotReady, type SiteImages } from '../../images/site-images.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
-import { type Job, NOT_STARTED_CODE } from '../../launcher/service/job.ts'
+import { type Run, NOT_STARTED_CODE } from '../../launcher/service/job.ts'
 import type { Log } from '../../log.ts'
 import type { Placement } from '../../placement/placement.ts'
 import { runningTime } from '../../system/running-time.ts'
@@ -18,7 +18,7 @@ import {
   type JobStep,
   mayRetryStart,
   nextJobStep,
-  type SeenJob,
+  type SeenRun,
 } from './next-job-step.ts'
 import { isFinalJob, type WorkbenchJob } from '../workbench-job.ts'
 
@@ -59,7 +59,7 @@ export class JobSteps {
   }
 
   /** Returns the next step for a job, given the Launcher's answer. */
-  next(job: WorkbenchJob, seen: SeenJob): JobStep {
+  next(job: WorkbenchJob, seen: SeenRun): JobStep {
     const asked = this.#stopRequestedAt.get(job.id)
     const stoppingFor = asked === undefined ? undefined : runningTime() - asked
     const facts = this.#deps.facts()
@@ -131,7 +131,7 @@ export class JobSteps {
   }
 
   async #submit(job: WorkbenchJob): Promise<void> {
-    let found: Job
+    let found: Run
     try {
       found = await this.#deps.runs.submit(job)
     } catch (error) {

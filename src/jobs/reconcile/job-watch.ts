@@ -6,7 +6,7 @@ import type { WorkbenchJob } from '../workbench-job.ts'
  * `ended` when the row is final. Events are not repeated after a restart of the node.
  */
 export class JobWatch extends EventEmitter<{
-  started: [job: WorkbenchJob, launcherJobId: string]
+  started: [job: WorkbenchJob, runId: string]
   ended: [job: WorkbenchJob]
 }> {
   constructor() {

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import {
   INTERRUPTED_CODE,
   isFinalStatus,
-  type Job,
+  type Run,
   newClusterJobId,
   PREPARING_CODE,
 } from '../../launcher/service/job.ts'
@@ -34,15 +34,15 @@ export type JobStep =
       readonly do: 'end'
       readonly changes: JobChanges
       /** The Launcher job, if it has ended without a request. The reason then gets its last error line. */
-      readonly ended?: Job
+      readonly ended?: Run
     }
-  | { readonly do: 'stop' | 'kill'; readonly job: Job }
+  | { readonly do: 'stop' | 'kill'; readonly job: Run }
 
 /**
  * The Launcher's answer about a job: the Launcher job, `none` if it has none, or `unknown` if the
  * Launcher or the Launcher cluster does not respond.
  */
-export type SeenJob = Job | 'none' | 'unknown'
+export type SeenRun = Run | 'none' | 'unknown'
 
 /** Other facts that the next step depends on. Times are in ms. */
 export interface JobFacts {
@@ -63,7 +63,7 @@ export interface JobFacts {
 const NOTHING: JobStep = { do: 'nothing' }
 
 /** Decides the next step from the requested state and the Launcher's answer. */
-export function nextJobStep(job: WorkbenchJob, seen: SeenJob, facts: JobFacts): JobStep {
+export function nextJobStep(job: WorkbenchJob, seen: SeenRun, facts: JobFacts): JobStep {
   if (isFinalJob(job.state)) return NOTHING
   if (job.submittedAt === null) return stepOfWaiting(job, seen, facts)
   if (seen === 'unknown') return sayNoResponse(job)
@@ -85,7 +85,7 @@ export function mayRetryStart({ state, desired, jobId, failedOn }: WorkbenchJob)
   return state === 'Pending' && desired === 'running' && jobId === null && failedOn === undefined
 }
 
-function stepOfWaiting(job: WorkbenchJob, seen: SeenJob, facts: JobFacts): JobStep {
+function stepOfWaiting(job: WorkbenchJob, seen: SeenRun, facts: JobFacts): JobStep {
   const { draining, timeLeft, startProblem, now } = facts
   if (job.desired !== 'running') {
     return { do: 'end', changes: { state: 'Canceled', endedAt: new Date(now) } }
@@ -124,7 +124,7 @@ function stepOfMissing(job: WorkbenchJob, facts: JobFacts): JobStep {
   return { do: 'end', changes: { state: 'Failed', reason: NOT_KNOWN, endedAt } }
 }
 
-function stepToStop(job: WorkbenchJob, seen: Job, facts: JobFacts): JobStep {
+function stepToStop(job: WorkbenchJob, seen: Run, facts: JobFacts): JobStep {
   const { stoppingFor, stopTimeout } = facts
   const overdue = stoppingFor !== undefined && stoppingFor > stopTimeout
   if (job.desired === 'killed' || overdue) return { do: 'kill', job: seen }
@@ -135,7 +135,7 @@ function stepToStop(job: WorkbenchJob, seen: Job, facts: JobFacts): JobStep {
  * Returns the changes of a running job that its row does not have yet. The reason for stopping it
  * is kept.
  */
-function newsOf(job: WorkbenchJob, seen: Job, now: number): JobChanges {
+function newsOf(job: WorkbenchJob, seen: Run, now: number): JobChanges {
   const host = seen.host === '' ? null : seen.host
   const reason = seen.statusMessage === '' ? null : seen.statusMessage
   const isStarted = seen.status !== 'Pending' && job.startedAt === null
@@ -151,7 +151,7 @@ function newsOf(job: WorkbenchJob, seen: Job, now: number): JobChanges {
 }
 
 /** A script that saves a checkpoint on SIGTERM exits with 0. Clients must not see that code, because they take it for success. */
-function withoutFalseSuccess({ desired }: WorkbenchJob, seen: Job): Job {
+function withoutFalseSuccess({ desired }: WorkbenchJob, seen: Run): Run {
   if (seen.exitCode !== 0) return seen
   if (seen.status !== 'Finished') return { ...seen, exitCode: null }
   if (desired === 'running' && seen.statusCode !== INTERRUPTED_CODE) return seen
@@ -159,7 +159,7 @@ function withoutFalseSuccess({ desired }: WorkbenchJob, seen: Job): Job {
   return { ...seen, status: 'Killed', statusMessage, exitCode: null }
 }
 
-function endTimes(job: WorkbenchJob, seen: Job, now: number): JobChanges {
+function endTimes(job: WorkbenchJob, seen: Run, now: number): JobChanges {
   const hasRun = seen.exitCode !== null || seen.status === 'Killed'
   const startedAt = job.startedAt ?? (hasRun ? timeOf(seen.submissionTime, now) : null)
   const endedAt = timeOf(seen.lastUpdateTime, now)
@@ -170,7 +170,7 @@ function endTimes(job: WorkbenchJob, seen: Job, now: number): JobChanges {
   }
 }
 
-function endChanges(job: WorkbenchJob, seen: Job): JobChanges {
+function endChanges(job: WorkbenchJob, seen: Run): JobChanges {
   return {
     state: seen.status,
     jobId: seen.id,
@@ -187,7 +187,7 @@ function endChanges(job: WorkbenchJob, seen: Job): JobChanges {
   }
 }
 
-function newTasks(job: WorkbenchJob, { tasks }: Job): JobChanges {
+function newTasks(job: WorkbenchJob, { tasks }: Run): JobChanges {
   return tasks === undefined || isDeepStrictEqual(job.tasks, tasks) ? {} : { tasks }
 }
 

@@ -2,7 +2,7 @@ import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import type { Log } from '../../log.ts'
 import { runningTime } from '../../system/running-time.ts'
 import { copyOfJob, type JobCopy } from './job-copy.ts'
-import type { FoundJob, JobRuns } from '../reconcile/job-runs.ts'
+import type { FoundRun, JobRuns } from '../reconcile/job-runs.ts'
 import type { JobStore } from '../job-store.ts'
 import { orphanJobStep } from './orphan-job-step.ts'
 import type { RunningJobs } from '../running-jobs.ts'
@@ -40,7 +40,7 @@ export class JobOrphans {
   }
 
   /** Checks the active Launcher jobs. `jobs` are this node's rows that have not ended. Throws DATABASE_UNAVAILABLE. */
-  async checkActive(active: readonly FoundJob[], jobs: readonly WorkbenchJob[]): Promise<void> {
+  async checkActive(active: readonly FoundRun[], jobs: readonly WorkbenchJob[]): Promise<void> {
     const followed = new Set(jobs.flatMap(({ id, submittedAt }) => (submittedAt ? [id] : [])))
     const others = active.filter(({ id }) => !followed.has(id))
     const present = new Set(others.map(({ job }) => job.id))
@@ -51,7 +51,7 @@ export class JobOrphans {
   }
 
   /** Compares Launcher jobs with their rows. Returns false if one is still to be taken back. Throws DATABASE_UNAVAILABLE. */
-  async check(found: readonly FoundJob[]): Promise<boolean> {
+  async check(found: readonly FoundRun[]): Promise<boolean> {
     const { store, runs, keptFor, log } = this.#deps
     let isDone = true
     for (let from = 0; from < found.length; from += BATCH) {
@@ -73,7 +73,7 @@ export class JobOrphans {
     return isDone
   }
 
-  async #stop({ id, job }: FoundJob): Promise<void> {
+  async #stop({ id, job }: FoundRun): Promise<void> {
     const { runs, stopTimeout, log } = this.#deps
     const since = this.#stoppedAt.get(job.id)
     if (since === undefined) {
@@ -84,7 +84,7 @@ export class JobOrphans {
   }
 
   /** Returns false if the row could not be written yet. */
-  async #takeBack(found: FoundJob, row: WorkbenchJob | undefined): Promise<boolean> {
+  async #takeBack(found: FoundRun, row: WorkbenchJob | undefined): Promise<boolean> {
     const { node, store, unfinished, externalClusters, log } = this.#deps
     const copy = row === undefined ? await this.#copyOf(found) : this.#copyOfRow(found, row)
     if (copy === undefined) return true
@@ -100,7 +100,7 @@ export class JobOrphans {
     return true
   }
 
-  async #copyOf(found: FoundJob): Promise<JobCopy | undefined> {
+  async #copyOf(found: FoundRun): Promise<JobCopy | undefined> {
     const { id, job } = found
     if (this.#withoutCopy.has(job.id)) return undefined
     const copy = await this.#deps.runs.copyOf(found)
@@ -111,7 +111,7 @@ export class JobOrphans {
     return undefined
   }
 
-  #copyOfRow(found: FoundJob, row: WorkbenchJob): JobCopy | undefined {
+  #copyOfRow(found: FoundRun, row: WorkbenchJob): JobCopy | undefined {
     const epoch = this.#deps.runs.epochOf(found)
     const isSame = epoch !== undefined && found.job.user === row.user
     return isSame ? { ...copyOfJob(row), epoch } : undefined

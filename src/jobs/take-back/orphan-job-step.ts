@@ -1,4 +1,4 @@
-import { isFinalStatus, type Job, NOT_STARTED_CODE } from '../../launcher/service/job.ts'
+import { isFinalStatus, type Run, NOT_STARTED_CODE } from '../../launcher/service/job.ts'
 import { isFinalJob, type WorkbenchJob } from '../workbench-job.ts'
 
 /**
@@ -6,7 +6,7 @@ import { isFinalJob, type WorkbenchJob } from '../workbench-job.ts'
  * stops only if its row has ended. `keptSince` is the time in ms before which rows of ended jobs are deleted.
  */
 export function orphanJobStep(
-  job: Pick<Job, 'status' | 'lastUpdateTime' | 'statusCode'> & {
+  job: Pick<Run, 'status' | 'lastUpdateTime' | 'statusCode'> & {
     readonly epoch?: number | undefined
   },
   row: Pick<WorkbenchJob, 'state' | 'submittedAt' | 'epoch'> | undefined,

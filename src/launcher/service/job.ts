@@ -183,6 +183,9 @@ export interface Job extends JobDetails {
   readonly lastUpdateTime: string
 }
 
+/** The name of a job outside launcher/, where "job" means only what users submit. */
+export type Run = Job
+
 /** The fields of a job without those of its submission. Thousands of ended jobs with their scripts would not fit into one answer. */
 export const STATE_FIELDS: readonly (keyof Job)[] = [
   'cluster',

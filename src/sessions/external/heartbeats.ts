@@ -30,7 +30,7 @@ interface HeartbeatsDeps {
 
 /**
  * Asks the agents of this node's open sessions on external clusters for their resource use. The
- * answers are also the sign that these sessions are alive: Slurm may report a job as running for
+ * answers are also the sign that these sessions are alive: Slurm may report a run as running for
  * minutes after its processes have ended, and as ended while they still run.
  */
 export class Heartbeats implements Task {

@@ -2,7 +2,7 @@ import { ERRORS } from '../../errors.ts'
 import {
   DRAINED_CODE,
   isFinalStatus,
-  type Job,
+  type Run,
   TIME_LIMIT_CODE,
 } from '../../launcher/service/job.ts'
 import { type Step, stepAtTimeLimit } from '../next-step.ts'
@@ -27,32 +27,32 @@ export interface AgentResponse extends Pick<Heartbeat, 'answer'> {
  */
 export function nextExternalStep(
   session: Session,
-  job: Job | undefined,
+  run: Run | undefined,
   agent: AgentResponse | undefined,
   usual: Step,
 ): Step {
   const { state, reason, reasonCode } = session
-  if (state === 'Starting') return stepOfStarting(session, job, usual)
+  if (state === 'Starting') return stepOfStarting(session, run, usual)
   if (!isOpen(session)) return usual
   const isOverdue = agent !== undefined && agent.forMs >= PATIENCE_MS
-  if (job === undefined || isFinalStatus(job.status)) {
+  if (run === undefined || isFinalStatus(run.status)) {
     const mayLive = agent?.answer !== 'refused' && !(agent?.answer === 'silent' && isOverdue)
     return mayLive ? NOTHING : usual
   }
-  // The session starts again when the cluster reports the end of its job.
-  if (job.statusCode === DRAINED_CODE) return usual
-  const host = hostOf(session, job)
+  // The session starts again when the cluster reports the end of its run.
+  if (run.statusCode === DRAINED_CODE) return usual
+  const host = hostOf(session, run)
   if (agent?.answer === 'refused' && isOverdue) {
     // The cluster may clean up for a long time.
-    if (job.statusCode === TIME_LIMIT_CODE) return stepAtTimeLimit(job)
-    return { do: 'set', state: 'Failed', reason: goneSentence(host), withLog: job }
+    if (run.statusCode === TIME_LIMIT_CODE) return stepAtTimeLimit(run)
+    return { do: 'set', state: 'Failed', reason: goneSentence(host), withLog: run }
   }
   // The cluster's answer may be older than that of the agent.
-  if (job.status === 'Suspended' && agent?.answer === 'silent') {
+  if (run.status === 'Suspended' && agent?.answer === 'silent') {
     if (reasonCode === 'suspended') return NOTHING
     return { do: 'set', state, reason: ERRORS.SESSION_SUSPENDED.message, reasonCode: 'suspended' }
   }
-  if (reasonCode === 'suspended' && job.status !== 'Suspended')
+  if (reasonCode === 'suspended' && run.status !== 'Suspended')
     return { do: 'set', state, reason: null }
   const isReported = reasonCode === 'host-silent' || reasonCode === 'suspended'
   if (agent?.answer === 'silent' && isOverdue) {
@@ -61,7 +61,7 @@ export function nextExternalStep(
   }
   if (isReported) return agent?.answer === 'answers' ? { do: 'set', state, reason: null } : NOTHING
   // The cluster's message ends, for example, when a node responds to it again.
-  const isOver = reason !== null && reasonCode === null && job.statusMessage === ''
+  const isOver = reason !== null && reasonCode === null && run.statusMessage === ''
   if (isOver && usual.do === 'nothing') return { do: 'set', state, reason: null }
   return usual
 }
@@ -71,16 +71,16 @@ export function isOpen({ state, desired }: Pick<Session, 'state' | 'desired'>): 
   return (state === 'Active' || state === 'Idle') && desired === 'running'
 }
 
-/** Says why the job waits, as long as it does. */
-function stepOfStarting({ reason, desired }: Session, job: Job | undefined, usual: Step): Step {
-  if (desired !== 'running' || job === undefined) return usual
+/** Says why the run waits, as long as it does. */
+function stepOfStarting({ reason, desired }: Session, run: Run | undefined, usual: Step): Step {
+  if (desired !== 'running' || run === undefined) return usual
   if (usual.do !== 'nothing' && usual.do !== 'probe') return usual
-  const waitsFor = job.waitsFor ?? (job.statusMessage || null)
-  const now = job.status === 'Pending' ? waitsFor : null
+  const waitsFor = run.waitsFor ?? (run.statusMessage || null)
+  const now = run.status === 'Pending' ? waitsFor : null
   return now === reason ? usual : { do: 'set', state: 'Starting', reason: now }
 }
 
-function hostOf({ location }: Session, { host }: Job): string {
+function hostOf({ location }: Session, { host }: Run): string {
   if (host !== '') return host
   return location?.kind === 'address' ? location.host : 'its host'
 }

@@ -29,13 +29,17 @@ export class EndHelpers implements Task {
 
   async run(): Promise<void> {
     const { cluster, tag, launcher, fileServers } = this.#deps
-    const { jobs } = await launcher.find({ cluster, tags: [AGENT_TAG], statuses: ['Pending'] })
-    const forgotten = jobs.filter(
+    const { jobs: runs } = await launcher.find({
+      cluster,
+      tags: [AGENT_TAG],
+      statuses: ['Pending'],
+    })
+    const forgotten = runs.filter(
       ({ tags, submissionTime }) =>
         tags.includes(tag) && Date.now() - Date.parse(submissionTime) > MAX_START_MS,
     )
-    const sessions = jobs.filter(
-      (job) => !job.tags.includes(HELPER_TAG) && phaseOf(job) === 'blocked',
+    const sessions = runs.filter(
+      (run) => !run.tags.includes(HELPER_TAG) && phaseOf(run) === 'blocked',
     )
     // Other nodes do the same, so a helper may already be cancelled.
     await Promise.allSettled([

@@ -5,7 +5,7 @@ export class HelperUnavailable extends AtelierError {
   /** True while the helper is starting. */
   readonly isPending: boolean
 
-  /** `status` is what the cluster says about the helper's job. */
+  /** `status` is what the cluster says about the helper's run. */
   constructor(facts: { cluster: string; isPending: boolean; status: string }) {
     const { cluster, isPending, status } = facts
     const what = `Atelier reads your files through a small job on ${cluster}`

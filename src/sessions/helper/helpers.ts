@@ -1,14 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { AtelierError } from '../../errors.ts'
 import { endJob } from '../../launcher/end-job.ts'
-import type { Job } from '../../launcher/service/job.ts'
+import type { Run } from '../../launcher/service/job.ts'
 import type { Launcher, LauncherClusters } from '../../launcher/service/launcher.ts'
 import type { Log } from '../../log.ts'
 import { runningTime } from '../../system/running-time.ts'
 import { SessionAgents } from '../external/session-agents.ts'
 import { connectToIde, type IdeAddress } from '../ide-connection.ts'
 import { HelperUnavailable } from './helper-error.ts'
-import { type HelperJob, helperSpec, newestHelper, nextNumber } from './helper-job.ts'
+import { type HelperRun, helperSpec, newestHelper, nextNumber } from './helper-run.ts'
 import {
   mustRest,
   type Need,
@@ -39,7 +39,7 @@ interface HelpersDeps {
     Pick<LauncherClusters, 'find' | 'get' | 'control' | 'network'>
   readonly keyOf: (owner: { readonly id: string; readonly epoch: number }) => Buffer
   readonly uidOf: (user: string) => Promise<number>
-  /** Returns whether the cluster plans its jobs by their time limits. */
+  /** Returns whether the cluster plans its runs by their time limits. */
   readonly needsTimeLimit: () => Promise<boolean>
   readonly log: Log
 }
@@ -60,7 +60,7 @@ interface Owner {
 }
 
 /**
- * Starts the helpers of users. A helper is a small job on an external cluster that runs the user's file server, because the
+ * Starts the helpers of users. A helper is a small run on an external cluster with the user's file server, because the
  * nodes may not see the homes there. All nodes find the same helper by its tags and derive its key. The helper ends when no
  * node uses it.
  */
@@ -115,10 +115,10 @@ export class Helpers {
     const uid = await uidOf(user)
     const owner = { start, id: `helper.${user}.${uid}`, tags: [tag, `uid:${uid}`] }
     const newest = newestHelper((await launcher.find({ cluster, user, tags: owner.tags })).jobs)
-    const isAlive = newest !== undefined && phaseOf(newest.job) !== 'ended'
-    if (!isAlive) this.#requireRest(start, newest?.job)
+    const isAlive = newest !== undefined && phaseOf(newest.run) !== 'ended'
+    if (!isAlive) this.#requireRest(start, newest?.run)
     let helper = isAlive ? newest : await this.#submit(owner, newest?.number)
-    let wasRunning = isAlive && phaseOf(newest.job) === 'running'
+    let wasRunning = isAlive && phaseOf(newest.run) === 'running'
     for (;;) {
       const place = await this.#follow(owner, helper, wasRunning)
       if (place !== undefined) {
@@ -130,8 +130,8 @@ export class Helpers {
     }
   }
 
-  /** Throws if the last helper has just failed, so that pages which retry do not start one job after another. */
-  #requireRest(start: Start, last: Job | undefined): void {
+  /** Throws if the last helper has just failed, so that pages which retry do not start one run after another. */
+  #requireRest(start: Start, last: Run | undefined): void {
     const need = needOf(start)
     const own = this.#failures.get(start.user)
     if (own !== undefined && mustRest(own.end, runningTime() - own.at, need)) {
@@ -143,7 +143,7 @@ export class Helpers {
     }
   }
 
-  async #submit({ start, id, tags }: Owner, last: number | undefined): Promise<HelperJob> {
+  async #submit({ start, id, tags }: Owner, last: number | undefined): Promise<HelperRun> {
     const { cluster, launcher, keyOf, agentPorts } = this.#deps
     const number = nextNumber(last, Date.now())
     const key = keyOf({ id, epoch: number })
@@ -158,7 +158,7 @@ export class Helpers {
       hasTimeLimit,
     })
     try {
-      return { job: await launcher.submit(spec, [...tags, number].join('.')), number }
+      return { run: await launcher.submit(spec, [...tags, number].join('.')), number }
     } catch (error) {
       if (!(error instanceof AtelierError) || error.code !== 'BAD_REQUEST') throw error
       throw this.#failed(start, 'fail', error.message)
@@ -166,46 +166,46 @@ export class Helpers {
   }
 
   /** Waits until a helper answers. Returns undefined if it must be replaced. */
-  async #follow(owner: Owner, helper: HelperJob, wasRunning: boolean) {
+  async #follow(owner: Owner, helper: HelperRun, wasRunning: boolean) {
     const { launcher } = this.#deps
     const { start } = owner
-    let { job } = helper
-    start.seen = { phase: phaseOf(job), since: runningTime(), status: statusOf(job) }
+    let { run } = helper
+    start.seen = { phase: phaseOf(run), since: runningTime(), status: statusOf(run) }
     while (!this.#stopping.signal.aborted) {
       const step = nextHelperStep({
-        job,
-        ageMs: agoMs(job.submissionTime),
+        run,
+        ageMs: agoMs(run.submissionTime),
         phaseMs: runningTime() - start.seen.since,
         wasRunning,
         need: needOf(start),
       })
       if (step === 'replace') return undefined
       if (step === 'drop' || step === 'fail') {
-        const status = (await this.#lastWords(job)) || start.seen.status
-        await endJob(launcher, job, 'kill').catch(() => undefined)
+        const status = (await this.#lastWords(run)) || start.seen.status
+        await endJob(launcher, run, 'kill').catch(() => undefined)
         throw this.#failed(start, step, status)
       }
       const place = step === 'connect' ? await this.#connect(owner, helper) : undefined
       if (place !== undefined) return place
       await delay(LOOK_AGAIN_MS)
-      job = (await launcher.get(job.id)) ?? { ...job, status: 'Killed' }
-      const phase = phaseOf(job)
+      run = (await launcher.get(run.id)) ?? { ...run, status: 'Killed' }
+      const phase = phaseOf(run)
       const since = phase === start.seen.phase ? start.seen.since : runningTime()
-      const status = statusOf(job) || (job.status === 'Canceled' ? start.seen.status : '')
+      const status = statusOf(run) || (run.status === 'Canceled' ? start.seen.status : '')
       start.seen = { phase, since, status }
     }
-    if (job.status === 'Pending') await launcher.control(job.id, 'cancel')
+    if (run.status === 'Pending') await launcher.control(run.id, 'cancel')
     throw this.#unavailable('', true)
   }
 
   /** Returns where a running helper listens; undefined if its file server does not answer yet. */
   async #connect(
     { id }: Owner,
-    { job, number: epoch }: HelperJob,
+    { run, number: epoch }: HelperRun,
   ): Promise<IdeAddress | undefined> {
     const { launcher, keyOf, agentPorts } = this.#deps
     try {
-      const network = await launcher.network(job.id)
+      const network = await launcher.network(run.id)
       const found = await this.#agents.find({ id, epoch }, network, CONNECT_MS, false, agentPorts)
       if (typeof found !== 'object') return undefined
       const place = { ...found, key: keyOf({ id, epoch }) }
@@ -218,14 +218,14 @@ export class Helpers {
   }
 
   /** Explains why a helper that has run did not answer; empty for other helpers. */
-  async #lastWords(job: Job): Promise<string> {
-    if (job.status === 'Running' || job.exitCode === 0) {
+  async #lastWords(run: Run): Promise<string> {
+    if (run.status === 'Running' || run.exitCode === 0) {
       return 'The job ran, but the nodes of Atelier cannot connect to it.'
     }
-    if (job.exitCode === null) return ''
-    const output = await this.#deps.launcher.tail(job.id, TAIL_BYTES).catch(() => '')
+    if (run.exitCode === null) return ''
+    const output = await this.#deps.launcher.tail(run.id, TAIL_BYTES).catch(() => '')
     const lines = output.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim()
-    return [job.statusMessage || `It ended with exit code ${job.exitCode}.`, lines].join(' ').trim()
+    return [run.statusMessage || `It ended with exit code ${run.exitCode}.`, lines].join(' ').trim()
   }
 
   #failed({ user }: Start, end: 'drop' | 'fail', status: string): HelperUnavailable {

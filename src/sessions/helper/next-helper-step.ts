@@ -1,4 +1,4 @@
-import { isFinalStatus, type Job } from '../../launcher/service/job.ts'
+import { isFinalStatus, type Run } from '../../launcher/service/job.ts'
 
 /**
  * Why a node needs a helper. A `glance` only adds to a page, like the list of recent projects. For `work`, such as the page
@@ -17,14 +17,14 @@ const FOUND_ANSWER_MS = 30_000
 /** How long no new helper starts after a failure, in ms. */
 const REST_MS: Readonly<Record<Need, number>> = { glance: 60_000, work: 15_000 }
 
-/** The state of a helper's job: `blocked` means that the cluster has no host for it, and says why. */
+/** The state of a helper's run: `blocked` means that the cluster has no host for it, and says why. */
 export type Phase = 'blocked' | 'starting' | 'running' | 'ended'
 
-type SeenJob = Pick<Job, 'status' | 'statusMessage' | 'host' | 'waitsFor'>
+type SeenRun = Pick<Run, 'status' | 'statusMessage' | 'host' | 'waitsFor'>
 
 /** What a node knows about a helper that has not answered yet. */
 export interface HelperStart {
-  readonly job: SeenJob
+  readonly run: SeenRun
   /** The time since its submission, and since this node first saw it in its phase, in ms. */
   readonly ageMs: number
   readonly phaseMs: number
@@ -36,24 +36,24 @@ export interface HelperStart {
 /** `drop` ends a helper that is not worth waiting for, and `fail` one that cannot work. */
 export type HelperStep = 'wait' | 'connect' | 'replace' | 'drop' | 'fail'
 
-/** Returns what the cluster says about a job; empty if it says nothing. */
-export function statusOf({ statusMessage, waitsFor }: SeenJob): string {
+/** Returns what the cluster says about a run; empty if it says nothing. */
+export function statusOf({ statusMessage, waitsFor }: SeenRun): string {
   return waitsFor || statusMessage
 }
 
-export function phaseOf(job: SeenJob): Phase {
-  if (isFinalStatus(job.status)) return 'ended'
-  if (job.status !== 'Pending') return 'running'
-  return job.host === '' && statusOf(job) !== '' ? 'blocked' : 'starting'
+export function phaseOf(run: SeenRun): Phase {
+  if (isFinalStatus(run.status)) return 'ended'
+  if (run.status !== 'Pending') return 'running'
+  return run.host === '' && statusOf(run) !== '' ? 'blocked' : 'starting'
 }
 
 /** Decides what a node does about a helper that has not answered yet. */
-export function nextHelperStep({ job, ageMs, phaseMs, wasRunning, need }: HelperStart): HelperStep {
-  const phase = phaseOf(job)
+export function nextHelperStep({ run, ageMs, phaseMs, wasRunning, need }: HelperStart): HelperStep {
+  const phase = phaseOf(run)
   if (phase === 'ended') {
     // It has ended because its last node left.
     if (wasRunning) return 'replace'
-    if (job.status !== 'Canceled' || ageMs >= MAX_START_MS) return 'fail'
+    if (run.status !== 'Canceled' || ageMs >= MAX_START_MS) return 'fail'
     // Another node has dropped it.
     return need === 'work' ? 'replace' : 'drop'
   }

@@ -6,7 +6,7 @@ import { type BusyCause, describeCause, keptActive } from './busy-cause.ts'
 import type { IdleWatch, StopCause } from './idle-watch.ts'
 import type { IdleLimits } from '../../placement/limits.ts'
 import type { SessionCache } from '../session-cache.ts'
-import type { SessionJobs } from '../session-jobs.ts'
+import type { SessionRuns } from '../session-runs.ts'
 import type { SessionChanges, SessionStore } from '../session-store.ts'
 import type { Session } from '../session.ts'
 import type { Usage } from '../usage.ts'
@@ -31,7 +31,7 @@ const WINDOW_MS = 60_000
 export class BusySigns {
   readonly #deps
 
-  constructor(deps: { usage: Pick<Usage, 'load'>; jobs: Pick<SessionJobs, 'isBusy'> }) {
+  constructor(deps: { usage: Pick<Usage, 'load'>; runs: Pick<SessionRuns, 'isBusy'> }) {
     this.#deps = deps
   }
 
@@ -51,7 +51,7 @@ export class BusySigns {
       return { sign: 'terminal', programs: programs ?? [] }
     const { location } = session
     const own =
-      location === null ? undefined : await this.#deps.jobs.isBusy(session, location, signal)
+      location === null ? undefined : await this.#deps.runs.isBusy(session, location, signal)
     if (own === true) return { sign: 'ide', programs: [] }
     if ((load?.gpuPercent ?? 0) >= GPU_PERCENT) return { sign: 'gpu', programs: [] }
     if ((load?.cpuPercent ?? 0) >= COMPUTING_PERCENT) return { sign: 'processor', programs: [] }

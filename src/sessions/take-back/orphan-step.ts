@@ -1,35 +1,35 @@
 import { isFinalStatus } from '../../launcher/service/job.ts'
-import type { SessionJob } from '../session-jobs.ts'
+import type { SessionRun } from '../session-runs.ts'
 import { type Session } from '../session.ts'
 import { isFinal } from '../../placement/session-state.ts'
 
-/** The next action for a Launcher job that may not belong to the current run of a session. */
+/** The next action for a run that may not be the current one of its session. */
 export type OrphanStep =
   | { readonly do: 'nothing' }
   | { readonly do: 'take-back' }
   | { readonly do: 'stop'; readonly why: 'stopped' | 'removed' | 'replaced' }
 
-/** What is known about the session of a job. */
+/** What is known about the session of a run. */
 export interface OrphanFacts {
   readonly row: Session | undefined
-  /** True if this node manages the row in the job's Launcher cluster. */
+  /** True if this node manages the row in the run's Launcher cluster. */
   readonly isOwn: boolean
   /** The last epoch of the session if it was removed. */
   readonly removedAt: number | undefined
-  /** The newest epoch of the session among the Launcher's jobs. */
+  /** The newest epoch of the session among the Launcher's runs. */
   readonly newest: number
 }
 
 const NOTHING: OrphanStep = { do: 'nothing' }
 
 /**
- * Decides what happens to a job of a session. A job stops only on evidence. A row that is missing or older than the job
+ * Decides what happens to a run of a session. A run stops only on evidence. A row that is missing or older than the run
  * is none, because a failover or a restore can lose changes.
  */
-export function orphanStep({ job, epoch }: SessionJob, facts: OrphanFacts): OrphanStep {
+export function orphanStep({ run, epoch }: SessionRun, facts: OrphanFacts): OrphanStep {
   const { row, removedAt = 0, newest } = facts
-  if (isFinalStatus(job.status)) {
-    // Otherwise, the next restart would get this epoch again, and with it the job that has ended.
+  if (isFinalStatus(run.status)) {
+    // Otherwise, the next restart would get this epoch again, and with it the run that has ended.
     const isLastRun = row !== undefined && row.epoch < epoch && epoch === newest
     return isLastRun ? { do: 'take-back' } : NOTHING
   }
@@ -37,12 +37,12 @@ export function orphanStep({ job, epoch }: SessionJob, facts: OrphanFacts): Orph
   if (row === undefined && epoch <= removedAt) return { do: 'stop', why: 'removed' }
   if (row === undefined || row.epoch < epoch) return { do: 'take-back' }
   if (row.state === 'Stopped' && row.desired === 'stopped') return { do: 'stop', why: 'stopped' }
-  // The node of the row handles its job.
+  // The node of the row handles its run.
   if (facts.isOwn) return NOTHING
-  // The Launcher of a node that took the session over may not know the job.
+  // The Launcher of a node that took the session over may not know the run.
   if (row.cluster !== null && isFinal(row.state)) return { do: 'stop', why: 'stopped' }
-  // Compare the jobs and not the nodes: after a rename, a node still runs the sessions of its old name.
-  const isRepeatedEpoch = row.jobId !== null && row.jobId !== job.id
+  // Compare the runs and not the nodes: after a rename, a node still runs the sessions of its old name.
+  const isRepeatedEpoch = row.jobId !== null && row.jobId !== run.id
   return isRepeatedEpoch ? { do: 'stop', why: 'replaced' } : NOTHING
 }
 

@@ -1,6 +1,6 @@
 import type { Session } from '../session.ts'
 
-/** What the job of a session carries of its row. Jobs outlive upgrades, so a new field must be optional. */
+/** What the run of a session carries of its row. Runs outlive upgrades, so a new field must be optional. */
 export interface SessionCopy extends Pick<
   Session,
   | 'id'

@@ -1,12 +1,12 @@
 import type { Ending } from '../../launcher/end-job.ts'
-import { AGENT_TAG, isFinalStatus, type Job } from '../../launcher/service/job.ts'
+import { AGENT_TAG, isFinalStatus, type Run } from '../../launcher/service/job.ts'
 import type { Log } from '../../log.ts'
 import { runningTime } from '../../system/running-time.ts'
 import type { StepLimits } from '../next-step.ts'
 import { type OrphanFacts, orphanStep } from './orphan-step.ts'
 import { readSome, type SessionCache } from '../session-cache.ts'
 import { type SessionCopy, sessionOfCopy } from './session-copy.ts'
-import type { SessionJob } from '../session-jobs.ts'
+import type { SessionRun } from '../session-runs.ts'
 import type { SessionStore } from '../session-store.ts'
 import type { Location, Session } from '../session.ts'
 
@@ -21,10 +21,10 @@ export interface SessionOrphansDeps {
   readonly isOwn: (session: Session) => boolean
   readonly store: Pick<SessionStore, 'some' | 'removals' | 'takeBack'>
   readonly sessionCache: SessionCache
-  readonly jobs: {
-    copyOf(found: SessionJob): Promise<SessionCopy | undefined>
-    location(job: Job, session: Session): Promise<Location | undefined>
-    end(job: Job, ending: Ending): Promise<void>
+  readonly runs: {
+    copyOf(found: SessionRun): Promise<SessionCopy | undefined>
+    location(run: Run, session: Session): Promise<Location | undefined>
+    end(run: Run, ending: Ending): Promise<void>
   }
   readonly limits: () => StepLimits
   readonly log: Log
@@ -36,9 +36,9 @@ export interface SessionOrphansDeps {
  */
 export class SessionOrphans {
   readonly #deps: SessionOrphansDeps
-  /** When each job was first asked to stop, in running time. */
+  /** When each run was first asked to stop, in running time. */
   readonly #stoppedAt = new Map<string, number>()
-  /** The jobs that carry no valid copy of their row. */
+  /** The runs that carry no valid copy of their row. */
   readonly #withoutCopy = new Set<string>()
 
   constructor(deps: SessionOrphansDeps) {
@@ -56,23 +56,23 @@ export class SessionOrphans {
     return !sessionCache.forgotten().some(isOwn)
   }
 
-  /** Compares all jobs of the Launcher cluster with their rows. Returns false if one is still to be taken back. Throws DATABASE_UNAVAILABLE. */
-  async check(all: readonly SessionJob[]): Promise<boolean> {
+  /** Compares all runs of the Launcher cluster with their rows. Returns false if one is still to be taken back. Throws DATABASE_UNAVAILABLE. */
+  async check(all: readonly SessionRun[]): Promise<boolean> {
     const { cluster, store, sessionCache, isOwn } = this.#deps
     // The Launcher's default cluster may be an external one, which has its own reconciler.
-    const jobs = all.filter(({ job }) => cluster !== null || !job.tags.includes(AGENT_TAG))
-    const listed = new Set(jobs.map(({ job }) => job.id))
+    const runs = all.filter(({ run }) => cluster !== null || !run.tags.includes(AGENT_TAG))
+    const listed = new Set(runs.map(({ run }) => run.id))
     for (const known of [this.#stoppedAt, this.#withoutCopy]) {
       for (const id of known.keys()) if (!listed.has(id)) known.delete(id)
     }
-    const newest = newestEpochs(jobs)
-    const factsOf = (found: SessionJob, row?: Session, removedAt?: number): OrphanFacts => ({
+    const newest = newestEpochs(runs)
+    const factsOf = (found: SessionRun, row?: Session, removedAt?: number): OrphanFacts => ({
       row,
       removedAt,
       isOwn: row !== undefined && isOwn(row),
       newest: newest.get(ownerKey(found)) ?? found.epoch,
     })
-    const doubtful = jobs.filter(
+    const doubtful = runs.filter(
       (found) =>
         orphanStep(found, factsOf(found, sessionCache.get(found.session))).do !== 'nothing',
     )
@@ -95,49 +95,49 @@ export class SessionOrphans {
     return (await Promise.all(steps)).every(Boolean)
   }
 
-  async #stop({ job, session, epoch }: SessionJob, why: string): Promise<void> {
-    const { jobs, limits, log } = this.#deps
-    const since = this.#stoppedAt.get(job.id)
+  async #stop({ run, session, epoch }: SessionRun, why: string): Promise<void> {
+    const { runs, limits, log } = this.#deps
+    const since = this.#stoppedAt.get(run.id)
     if (since === undefined) {
-      this.#stoppedAt.set(job.id, runningTime())
-      log.warn({ session, job: job.id, epoch }, `stopping the job of a ${why} session`)
+      this.#stoppedAt.set(run.id, runningTime())
+      log.warn({ session, job: run.id, epoch }, `stopping the job of a ${why} session`)
     }
     const waited = since === undefined ? 0 : runningTime() - since
-    await jobs.end(job, waited > limits().stopTimeout ? 'kill' : 'stop')
+    await runs.end(run, waited > limits().stopTimeout ? 'kill' : 'stop')
   }
 
   /** Returns false if the row could not be written yet. */
-  async #takeBack(found: SessionJob, row: Session | undefined): Promise<boolean> {
-    const { node, jobs, limits } = this.#deps
-    const { job } = found
+  async #takeBack(found: SessionRun, row: Session | undefined): Promise<boolean> {
+    const { node, runs, limits } = this.#deps
+    const { run } = found
     const copy = await this.#copyOf(found)
     if (copy === undefined) return true
-    const { clusterJobId } = job
+    const { clusterJobId } = run
     const session: Session = {
       ...sessionOfCopy(copy, node, row),
-      jobId: job.id,
+      jobId: run.id,
       ...(clusterJobId !== undefined && { clusterJobId }),
     }
-    if (isFinalStatus(job.status)) {
+    if (isFinalStatus(run.status)) {
       const ended = { desired: 'stopped', state: 'Stopped', reason: ENDED_UNSEEN } as const
       return this.#write({ ...session, ...ended }, 'launcher')
     }
-    // A job that has outlived the start timeout was ready once. As a starting session, a busy IDE could be killed.
+    // A run that has outlived the start timeout was ready once. As a starting session, a busy IDE could be killed.
     const hasStarted =
-      job.status === 'Running' &&
-      Date.now() - Date.parse(job.lastUpdateTime) > limits().startTimeout
-    const location = hasStarted ? await jobs.location(job, session) : undefined
+      run.status === 'Running' &&
+      Date.now() - Date.parse(run.lastUpdateTime) > limits().startTimeout
+    const location = hasStarted ? await runs.location(run, session) : undefined
     return this.#write({ ...session, ...(location && { state: 'Active', location }) }, 'launcher')
   }
 
-  async #copyOf(found: SessionJob): Promise<SessionCopy | undefined> {
-    const { jobs, cluster, log } = this.#deps
-    const { job, session } = found
-    if (this.#withoutCopy.has(job.id)) return undefined
-    const copy = await jobs.copyOf(found)
+  async #copyOf(found: SessionRun): Promise<SessionCopy | undefined> {
+    const { runs, cluster, log } = this.#deps
+    const { run, session } = found
+    if (this.#withoutCopy.has(run.id)) return undefined
+    const copy = await runs.copyOf(found)
     if (copy?.cluster === cluster) return copy
-    this.#withoutCopy.add(job.id)
-    const about = { session, user: job.user, job: job.id }
+    this.#withoutCopy.add(run.id)
+    const about = { session, user: run.user, job: run.id }
     log.warn(about, 'the database has forgotten a run whose job has no copy of its row')
     return undefined
   }
@@ -159,14 +159,14 @@ export class SessionOrphans {
   }
 }
 
-/** Includes the user, because users can change the tags of their own jobs on a batch system. */
-function ownerKey({ job, session }: SessionJob): string {
-  return `${job.user}/${session}`
+/** Includes the user, because users can change the tags of their own runs on a batch system. */
+function ownerKey({ run, session }: SessionRun): string {
+  return `${run.user}/${session}`
 }
 
-function newestEpochs(jobs: readonly SessionJob[]): ReadonlyMap<string, number> {
+function newestEpochs(runs: readonly SessionRun[]): ReadonlyMap<string, number> {
   const newest = new Map<string, number>()
-  for (const found of jobs) {
+  for (const found of runs) {
     newest.set(ownerKey(found), Math.max(found.epoch, newest.get(ownerKey(found)) ?? 0))
   }
   return newest

@@ -1,5 +1,5 @@
 // Builds the events of small histories for the tests of the rules. Ada has the session `s1` and the job `job-ada-1` on node-1.
-import type { Change, Event, NodeView, SeenJob, SeenSession, Use } from '../history.ts'
+import type { Change, Event, NodeView, SeenRun, SeenSession, Use } from '../history.ts'
 import type { FaultKind } from '../plan.ts'
 
 export const MARK = 'job-ada-1'
@@ -9,7 +9,7 @@ export function session(changes: Partial<SeenSession> = {}): SeenSession {
   return { ...started, state: 'Active', desired: 'running', reason: null, version: 1, ...changes }
 }
 
-export function job(changes: Partial<SeenJob> = {}): SeenJob {
+export function job(changes: Partial<SeenRun> = {}): SeenRun {
   const submitted = { id: 'j1', user: 'ada', name: MARK, node: 'node-1', reason: null }
   return { ...submitted, state: 'Finished', desired: 'running', exitCode: 0, ...changes }
 }

@@ -1,5 +1,5 @@
 import t from 'tap'
-import type { Event, SeenJob, SeenSession } from '../history.ts'
+import type { Event, SeenRun, SeenSession } from '../history.ts'
 import { calm, change, exit, fault, ide, job, MARK, session, use, view } from './events.ts'
 import { outputOf } from './jobs.ts'
 import { check, type RuleName } from './rules.ts'
@@ -25,7 +25,7 @@ const ran = (at: number, pid: number): Event[] => [
   exit(at + 200, pid),
 ]
 const cutOff = (at: number) => ran(at, 21).filter(({ type }) => type !== 'job-done')
-const read = (output: string, changes: Partial<SeenJob> = {}): Event => ({
+const read = (output: string, changes: Partial<SeenRun> = {}): Event => ({
   type: 'job-read',
   at: 9000,
   user: 'ada',

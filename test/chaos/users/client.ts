@@ -1,6 +1,6 @@
 import { Agent, request } from 'undici'
 import { until } from '../../fixtures/until.ts'
-import type { Change, Recorder, SeenJob, SeenSession } from '../history.ts'
+import type { Change, Recorder, SeenRun, SeenSession } from '../history.ts'
 
 /** After this time a user gives up a request, in ms. */
 export const PATIENCE_MS = 15_000
@@ -69,7 +69,7 @@ export function seenSession(session: SeenSession): SeenSession {
 }
 
 /** Returns the fields of a job that the history keeps. */
-export function seenJob(job: SeenJob): SeenJob {
+export function seenJob(job: SeenRun): SeenRun {
   const { id, user, name, node, state, desired, reason, exitCode } = job
   return { id, user, name, node, state, desired, reason, exitCode }
 }

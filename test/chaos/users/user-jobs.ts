@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { isFinalJob } from '../../../src/jobs/workbench-job.ts'
-import type { SeenJob } from '../history.ts'
+import type { SeenRun } from '../history.ts'
 import type { Random } from '../random.ts'
 import { type Client, seenJob } from './client.ts'
 
@@ -53,7 +53,7 @@ export class UserJobs {
       mark: `job-${client.user}-${++this.#count}`,
       lines: random.pick([1, 10, 50, 150, 300]),
     })
-    const { status, body } = await client.change<SeenJob>(
+    const { status, body } = await client.change<SeenRun>(
       { action: 'submit', target: mark, lines },
       'POST',
       '/jobs',
@@ -73,7 +73,7 @@ export class UserJobs {
     const { user, recorder } = client
     const path = `/api/v1/jobs/${this.#ids.get(mark)}`
     // The state first, because the output must be whole from the moment at which the job is shown as ended.
-    const { status, body } = await client.request<SeenJob>('GET', path)
+    const { status, body } = await client.request<SeenRun>('GET', path)
     if (status === 404) recorder.add('job-read', { user, mark })
     if (status !== 200) return status === 404
     const text = await client.request<string>('GET', `${path}/output`)

@@ -48,7 +48,7 @@ function launcherOf(
 
 function keeper(files: OutputFiles, streams: Parameters<typeof launcherOf>[0], limit = 1e9) {
   const { launcher } = launcherOf(streams)
-  const parts = { id: 'job', launcherJob: 'L1', files, launcher, room: roomOf(limit), log: silent }
+  const parts = { id: 'job', runId: 'L1', files, launcher, room: roomOf(limit), log: silent }
   return new OutputCollector(parts)
 }
 
@@ -151,7 +151,7 @@ t.test(
     const { launcher } = launcherOf([[out(lines.repeat(100)), err('oh'), out(lines.repeat(50))]])
     const kept = new OutputCollector({
       id: 'job',
-      launcherJob: 'L1',
+      runId: 'L1',
       files,
       launcher,
       room: roomOf(1e9),

@@ -105,7 +105,7 @@ t.test('each stream has its own lines, but a message can replace a progress bar'
       },
     }
     const room = async () => ({ bytes: 1e9, cause: '' })
-    const parts = { id: 'job', launcherJob: 'L1', files, launcher, room, log: silent }
+    const parts = { id: 'job', runId: 'L1', files, launcher, room, log: silent }
     await new OutputCollector(parts).start()
     await reading(files, async (reader) => {
       t.strictSame((await readLines(reader, 0, 200)).lines, [

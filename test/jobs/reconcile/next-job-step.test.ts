@@ -2,7 +2,7 @@ import t from 'tap'
 import {
   nextJobStep,
   type JobFacts,
-  type SeenJob,
+  type SeenRun,
 } from '../../../src/jobs/reconcile/next-job-step.ts'
 import { FORGOTTEN, NOT_KNOWN } from '../../../src/jobs/job-sentences.ts'
 import { noResponseSentence } from '../../../src/sessions/lost-sentences.ts'
@@ -35,7 +35,7 @@ const facts: JobFacts = {
 type Row = readonly [
   when: string,
   job: Partial<WorkbenchJob>,
-  seen: SeenJob,
+  seen: SeenRun,
   step: object,
   facts?: Partial<JobFacts>,
 ]

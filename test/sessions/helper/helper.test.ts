@@ -1,7 +1,7 @@
 import t from 'tap'
 import type { Job } from '../../../src/launcher/service/job.ts'
 import { EndHelpers } from '../../../src/sessions/helper/end-helpers.ts'
-import { nextNumber } from '../../../src/sessions/helper/helper-job.ts'
+import { nextNumber } from '../../../src/sessions/helper/helper-run.ts'
 import { homeCluster } from '../../../src/sessions/helper/home-cluster.ts'
 import {
   type HelperStart,
@@ -22,39 +22,39 @@ const RUNNING = jobOf('Running')
 
 t.test('the next step of a helper that has not answered', async (t) => {
   const cases: readonly (readonly [string, Partial<HelperStart>, HelperStep])[] = [
-    ['a glance waits a moment for room', { job: BLOCKED, phaseMs: 9000 }, 'wait'],
-    ['but not for a new node', { job: BLOCKED, phaseMs: 10_000 }, 'drop'],
-    ['work waits for a new node', { job: BLOCKED, phaseMs: 4 * MINUTE, need: 'work' }, 'wait'],
-    ['but not for ever', { job: BLOCKED, ageMs: 5 * MINUTE, need: 'work' }, 'fail'],
-    ['a glance waits for an image', { job: PULLING, phaseMs: MINUTE }, 'wait'],
-    ['a new helper may be slow', { job: RUNNING, phaseMs: MINUTE }, 'connect'],
-    ['an unreachable one fails', { job: RUNNING, phaseMs: 90_000 }, 'fail'],
+    ['a glance waits a moment for room', { run: BLOCKED, phaseMs: 9000 }, 'wait'],
+    ['but not for a new node', { run: BLOCKED, phaseMs: 10_000 }, 'drop'],
+    ['work waits for a new node', { run: BLOCKED, phaseMs: 4 * MINUTE, need: 'work' }, 'wait'],
+    ['but not for ever', { run: BLOCKED, ageMs: 5 * MINUTE, need: 'work' }, 'fail'],
+    ['a glance waits for an image', { run: PULLING, phaseMs: MINUTE }, 'wait'],
+    ['a new helper may be slow', { run: RUNNING, phaseMs: MINUTE }, 'connect'],
+    ['an unreachable one fails', { run: RUNNING, phaseMs: 90_000 }, 'fail'],
     [
       'one on a lost host is replaced',
-      { job: RUNNING, phaseMs: 30_000, wasRunning: true },
+      { run: RUNNING, phaseMs: 30_000, wasRunning: true },
       'replace',
     ],
-    ['one that was just ending too', { job: jobOf('Finished'), wasRunning: true }, 'replace'],
-    ['one that crashes is not', { job: jobOf('Finished'), need: 'work' }, 'fail'],
+    ['one that was just ending too', { run: jobOf('Finished'), wasRunning: true }, 'replace'],
+    ['one that crashes is not', { run: jobOf('Finished'), need: 'work' }, 'fail'],
     [
       'work replaces what another node dropped',
-      { job: jobOf('Canceled'), need: 'work' },
+      { run: jobOf('Canceled'), need: 'work' },
       'replace',
     ],
-    ['a glance does not', { job: jobOf('Canceled') }, 'drop'],
+    ['a glance does not', { run: jobOf('Canceled') }, 'drop'],
     [
       'nor work that has waited too long',
-      { job: jobOf('Canceled'), ageMs: 5 * MINUTE, need: 'work' },
+      { run: jobOf('Canceled'), ageMs: 5 * MINUTE, need: 'work' },
       'fail',
     ],
     [
       'a glance waits in a queue that gives no reason',
-      { job: jobOf('Pending'), phaseMs: MINUTE },
+      { run: jobOf('Pending'), phaseMs: MINUTE },
       'wait',
     ],
     ['a running one gets some seconds', { phaseMs: 29_000, wasRunning: true }, 'connect'],
   ]
-  const usual = { job: RUNNING, ageMs: 0, phaseMs: 0, wasRunning: false, need: 'glance' } as const
+  const usual = { run: RUNNING, ageMs: 0, phaseMs: 0, wasRunning: false, need: 'glance' } as const
   for (const [title, start, step] of cases)
     t.equal(nextHelperStep({ ...usual, ...start }), step, title)
 })

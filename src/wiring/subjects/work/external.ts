@@ -2,7 +2,7 @@ import type { Config } from '../../../config.ts'
 import type { ExternalClusters } from '../../../launcher/external-clusters.ts'
 import type { LauncherClient } from '../../../launcher/service/client.ts'
 import { TakeOver } from '../../../nodes/take-over.ts'
-import { ExternalSessionJobs } from '../../../sessions/external/external-session-jobs.ts'
+import { ExternalSessionRuns } from '../../../sessions/external/external-session-runs.ts'
 import { Heartbeats } from '../../../sessions/external/heartbeats.ts'
 import { reconcilerOf, ReconcileSessions } from '../../../sessions/reconcile-sessions.ts'
 import type { OpenedNode } from '../../joined-cluster.ts'
@@ -24,7 +24,7 @@ export function wireExternal(
   { work, sessionSubject, launcher, externalClusters, hint }: ExternalDeps,
 ) {
   const { sessionStore: store, sessionCache, jobStore, runningJobs } = work
-  const { agents, usage, jobs, agentKeyOf, stepLimits } = sessionSubject
+  const { agents, usage, sessionRuns, agentKeyOf, stepLimits } = sessionSubject
   const { membership, nodes } = joined
   if (externalClusters.names.length === 0) return { reconcilers: [], tasks: [] }
   const heartbeats = new Heartbeats({
@@ -44,10 +44,10 @@ export function wireExternal(
         sessionCache,
         cluster,
         isOwn: (session) => session.node === node && session.cluster === cluster,
-        jobs: new ExternalSessionJobs({
+        runs: new ExternalSessionRuns({
           cluster,
           agentPorts: live.config.launcher.clusters[cluster]?.agent_ports,
-          jobs,
+          runs: sessionRuns,
           launcher,
           agents,
           heartbeats,

@@ -19,9 +19,9 @@ export function wireIdleSessions(
   { work, sessionSubject, placement }: IdleSessionsDeps,
 ): Subject {
   const { sessionStore: store, sessionCache } = work
-  const { sessions, extras, activity, watch, usage, jobs } = sessionSubject
+  const { sessions, extras, activity, watch, usage, sessionRuns } = sessionSubject
   const { connected } = placement
-  const signs = new BusySigns({ usage, jobs })
+  const signs = new BusySigns({ usage, runs: sessionRuns })
   const canSee = () => Promise.all(Object.values(connected).map((look) => look()))
   return {
     routes: (api) => keepRoutes(api, { sessions, extras }),

@@ -16,7 +16,7 @@ import type { LimitsSubject } from './limits.ts'
 import type { SessionsSubject } from './sessions.ts'
 import type { WorkSubject } from './work.ts'
 
-interface SessionRunsDeps {
+interface RunRoutesDeps {
   readonly work: WorkSubject
   readonly sessionSubject: SessionsSubject
   readonly limits: LimitsSubject
@@ -30,9 +30,9 @@ interface SessionRunsDeps {
 }
 
 /** The current run of a session: its restart, output, web apps, programs and SSH host. */
-export function wireSessionRuns({ live }: OpenedNode, deps: SessionRunsDeps): Subject {
+export function wireSessionRuns({ live }: OpenedNode, deps: RunRoutesDeps): Subject {
   const { sessionSubject, gpuPool, launcher, externalClusters, accounts, clientOf, stopping } = deps
-  const { sessions, extras, scrub, sharing, jobs, usage, connectApp } = sessionSubject
+  const { sessions, extras, scrub, sharing, sessionRuns, usage, connectApp } = sessionSubject
   const { sessionCache } = deps.work
   const { userLimits, profiles } = deps.limits
   const ports = new WebAppPorts({ ports: sessionSubject.ports, connect: connectApp })
@@ -51,7 +51,7 @@ export function wireSessionRuns({ live }: OpenedNode, deps: SessionRunsDeps): Su
       })
       outputRoutes(api, { sessions, sessionCache, launcher, scrub, stopping })
       portRoutes(api, { sessions, ports, sharing, accounts, clientOf, appDomain })
-      runningRoutes(api, { sessions, jobs, usage })
+      runningRoutes(api, { sessions, runs: sessionRuns, usage })
       sshHostRoutes(api, { sessions, userLimits, extras })
     },
   }

@@ -25,7 +25,7 @@ import { Activity } from '../../../sessions/idle/activity.ts'
 import { IdleWatch } from '../../../sessions/idle/idle-watch.ts'
 import { reconcilerOf, ReconcileSessions } from '../../../sessions/reconcile-sessions.ts'
 import { Runtimes } from '../../../sessions/runtimes.ts'
-import { SessionJobs } from '../../../sessions/session-jobs.ts'
+import { SessionRuns } from '../../../sessions/session-runs.ts'
 import { SessionReports } from '../../../sessions/session-reports.ts'
 import { type Session } from '../../../sessions/session.ts'
 import { isFinal } from '../../../placement/session-state.ts'
@@ -68,7 +68,7 @@ interface SessionsDeps {
 
 export type SessionsSubject = ReturnType<typeof wireSessions>
 
-type Runs = ReturnType<typeof sessionRuns>
+type Runs = ReturnType<typeof runServices>
 
 /** Starting, listing and stopping sessions, and their reconciler. */
 export function wireSessions(opened: OpenedNode, deps: SessionsDeps) {
@@ -77,8 +77,8 @@ export function wireSessions(opened: OpenedNode, deps: SessionsDeps) {
   const { sessionStore: store, sessionCache, checks } = deps.work
   const { sessionPlacement, gpuPool, maintenance } = deps.placement
   const { userLimits, profiles, grants } = deps.limits
-  const runs = sessionRuns(opened, deps)
-  const { jobs, activity, reports } = runs
+  const runs = runServices(opened, deps)
+  const { sessionRuns, activity, reports } = runs
   const removeState = (session: Session) => deps.homes.sessionBin.put(session)
   const sessions = new Sessions({
     store,
@@ -111,7 +111,7 @@ export function wireSessions(opened: OpenedNode, deps: SessionsDeps) {
   const reconciler = new ReconcileSessions({
     store,
     sessionCache,
-    jobs,
+    runs: sessionRuns,
     node,
     cluster: null,
     isOwn: (session) => session.node === node && !externalClusters.has(session.cluster),
@@ -154,13 +154,13 @@ export function wireSessions(opened: OpenedNode, deps: SessionsDeps) {
     tasks: [
       reconciler,
       new GiveUpSessions({ node, checks, store, sessionCache, log }),
-      new ReportUnsavedOutput({ node, store, sessionCache, activity, jobs }),
+      new ReportUnsavedOutput({ node, store, sessionCache, activity, runs: sessionRuns }),
     ],
   }
 }
 
 /** Creates what starts, reaches and observes the runs of sessions. */
-function sessionRuns(
+function runServices(
   { live, node, clusterKey, database, joined, program }: OpenedNode,
   { work, limits, ides, versions, launcher, images, accounts, variablesOf, address }: SessionsDeps,
 ) {
@@ -178,7 +178,7 @@ function sessionRuns(
   const standard = defaultCluster(config)
   const own = nodeCluster(config)
   const usage = new Usage({ launcher, clusters: [...new Set([standard, own ?? standard])] })
-  const jobs = new SessionJobs({
+  const sessionRuns = new SessionRuns({
     versions,
     launcher,
     images,
@@ -215,7 +215,7 @@ function sessionRuns(
     sessionTokens,
     activity,
     usage,
-    jobs,
+    sessionRuns,
     watch,
     ports,
     connectApp: (session: Session, port: number): Promise<Socket> =>

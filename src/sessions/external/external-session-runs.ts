@@ -6,12 +6,12 @@ import {
   IDE_TAG,
   INSTALLATION,
   isFinalStatus,
-  type Job,
+  type Run,
   NODE_PROGRAM,
 } from '../../launcher/service/job.ts'
 import type { Launcher, LauncherClusters } from '../../launcher/service/launcher.ts'
 import { nextStep, type Step, type StepLimits } from '../next-step.ts'
-import { jobFinder, type SessionJob, type SessionJobs, sessionJobs } from '../session-jobs.ts'
+import { runFinder, type SessionRun, type SessionRuns, sessionRuns } from '../session-runs.ts'
 import type { SessionStore } from '../session-store.ts'
 import { type Location, type Session } from '../session.ts'
 import { isFinal } from '../../placement/session-state.ts'
@@ -31,15 +31,15 @@ const PROGRAM = { node: '$ATELIER_NODE', script: '$ATELIER_MAIN' }
 /** How long a search for an agent may take, and the additional pause after one without success, in ms. */
 const FIND_MS = 2000
 const FIND_PAUSE_MS = 200
-/** Most agents listen within this time after the start of their job, in ms. Until then, searches are frequent and cheap. */
+/** Most agents listen within this time after the start of their run, in ms. Until then, searches are frequent and cheap. */
 const LISTENS_WITHIN_MS = 1500
 
-interface ExternalSessionJobsDeps {
+interface ExternalSessionRunsDeps {
   /** The name of the external cluster. */
   readonly cluster: string
   /** The cluster's own range of ports for agents. */
   readonly agentPorts?: string | undefined
-  readonly jobs: SessionJobs
+  readonly runs: SessionRuns
   readonly launcher: Pick<Launcher, 'submit' | 'network'> &
     Pick<LauncherClusters, 'find' | 'get' | 'control'>
   readonly agents: Pick<SessionAgents, 'find'>
@@ -51,31 +51,31 @@ interface ExternalSessionJobsDeps {
 }
 
 /**
- * Manages the jobs of sessions on an external cluster. The job runs the session agent, which runs
- * the IDE. Another node may manage the session by now, so the row is read before a job is ended.
+ * Manages the runs of sessions on an external cluster. The run runs the session agent, which runs
+ * the IDE. Another node may manage the session by now, so the row is read before a run is ended.
  */
-export class ExternalSessionJobs {
-  readonly #deps: ExternalSessionJobsDeps
-  /** When the end of a session's job was first seen, by session and epoch, in running time. */
+export class ExternalSessionRuns {
+  readonly #deps: ExternalSessionRunsDeps
+  /** When the end of a session's run was first seen, by session and epoch, in running time. */
   readonly #ends = new Map<string, number>()
-  /** The jobs that the Launcher is asked for by their ids, and those that it does not have. */
+  /** The runs that the Launcher is asked for by their ids, and those that it does not have. */
   readonly #lookups = new Map<string, 'asking' | 'absent'>()
 
-  constructor(deps: ExternalSessionJobsDeps) {
+  constructor(deps: ExternalSessionRunsDeps) {
     this.#deps = deps
   }
 
-  /** Lists the jobs of all sessions in the cluster. Throws LAUNCHER_UNAVAILABLE. */
-  async list(): Promise<readonly SessionJob[]> {
-    const { cluster, launcher, jobs } = this.#deps
-    const { jobs: found } = await launcher.find({ cluster, tags: [jobs.tag] })
-    return sessionJobs(found)
+  /** Lists the runs of all sessions in the cluster. Throws LAUNCHER_UNAVAILABLE. */
+  async list(): Promise<readonly SessionRun[]> {
+    const { cluster, launcher, runs } = this.#deps
+    const { jobs: found } = await launcher.find({ cluster, tags: [runs.tag] })
+    return sessionRuns(found)
   }
 
-  /** Submits the session's job with its agent, only once per epoch even if called repeatedly. */
-  async submit(session: Session): Promise<Job> {
-    const { jobs, launcher, keyOf, addresses, agentPorts } = this.#deps
-    const { spec, key } = await jobs.submission(session, PROGRAM)
+  /** Submits the session's run with its agent, only once per epoch even if called repeatedly. */
+  async submit(session: Session): Promise<Run> {
+    const { runs, launcher, keyOf, addresses, agentPorts } = this.#deps
+    const { spec, key } = await runs.submission(session, PROGRAM)
     const [address = '', ...others] = addresses()
     const environment = {
       ...spec.environment,
@@ -93,10 +93,10 @@ export class ExternalSessionJobs {
   }
 
   /** Returns where the session's agent listens; undefined if it does not respond yet. */
-  async location(job: Job, session: Session): Promise<Location | undefined> {
+  async location(run: Run, session: Session): Promise<Location | undefined> {
     const { launcher, agents } = this.#deps
-    const network = await launcher.network(job.id)
-    const isYoung = Date.now() - Date.parse(job.lastUpdateTime) < LISTENS_WITHIN_MS
+    const network = await launcher.network(run.id)
+    const isYoung = Date.now() - Date.parse(run.lastUpdateTime) < LISTENS_WITHIN_MS
     const found = await agents.find(session, network, FIND_MS, isYoung, this.#deps.agentPorts)
     if (typeof found === 'object') return found
     if (!isYoung) await delay(FIND_PAUSE_MS)
@@ -106,66 +106,66 @@ export class ExternalSessionJobs {
   /** Decides the next step from the cluster's answer and the session's agent. */
   next(
     session: Session,
-    job: Job | undefined,
+    run: Run | undefined,
     now: number,
     askedSince: number | undefined,
     limits: StepLimits,
   ): Step {
-    const isMissing = job === undefined && session.jobId !== null && !isFinal(session.state)
+    const isMissing = run === undefined && session.jobId !== null && !isFinal(session.state)
     if (!isMissing) this.#lookups.delete(session.id)
     if (isMissing && this.#lookups.get(session.id) !== 'absent') {
       void this.#lookUp(session)
       return { do: 'nothing' }
     }
-    const answer = this.#agentResponse(session, job, now)
-    return nextExternalStep(session, job, answer, nextStep(session, job, now, askedSince, limits))
+    const answer = this.#agentResponse(session, run, now)
+    return nextExternalStep(session, run, answer, nextStep(session, run, now, askedSince, limits))
   }
 
-  /** Ends the job, whether it waits or runs, unless the session has changed since its row was read. */
-  async end(job: Job, ending: Ending, session?: Session): Promise<void> {
+  /** Ends the run, whether it waits or runs, unless the session has changed since its row was read. */
+  async end(run: Run, ending: Ending, session?: Session): Promise<void> {
     if (session !== undefined) {
       const [row] = await this.#deps.store.some([session.id])
       if (row?.version !== session.version) throw new AtelierError('VERSION_CONFLICT')
     }
-    await endJob(this.#deps.launcher, job, ending)
+    await endJob(this.#deps.launcher, run, ending)
   }
 
-  copyOf: SessionJobs['copyOf'] = (...asked) => this.#deps.jobs.copyOf(...asked)
+  copyOf: SessionRuns['copyOf'] = (...asked) => this.#deps.runs.copyOf(...asked)
 
-  isReady: SessionJobs['isReady'] = (...asked) => this.#deps.jobs.isReady(...asked)
+  isReady: SessionRuns['isReady'] = (...asked) => this.#deps.runs.isReady(...asked)
 
-  isExposed: SessionJobs['isExposed'] = (...asked) => this.#deps.jobs.isExposed(...asked)
+  isExposed: SessionRuns['isExposed'] = (...asked) => this.#deps.runs.isExposed(...asked)
 
-  savedBytes: SessionJobs['savedBytes'] = (...asked) => this.#deps.jobs.savedBytes(...asked)
+  savedBytes: SessionRuns['savedBytes'] = (...asked) => this.#deps.runs.savedBytes(...asked)
 
-  programs: SessionJobs['programs'] = (...asked) => this.#deps.jobs.programs(...asked)
+  programs: SessionRuns['programs'] = (...asked) => this.#deps.runs.programs(...asked)
 
-  lastLines: SessionJobs['lastLines'] = (...asked) => this.#deps.jobs.lastLines(...asked)
+  lastLines: SessionRuns['lastLines'] = (...asked) => this.#deps.runs.lastLines(...asked)
 
-  /** Asks for the job of a session by its id. A Launcher lists the job of another node only after that. */
+  /** Asks for the run of a session by its id. A Launcher lists the run of another node only after that. */
   async #lookUp(session: Session): Promise<void> {
     if (session.jobId === null || this.#lookups.has(session.id)) return
     this.#lookups.set(session.id, 'asking')
     const isAbsent = await this.#deps.launcher.get(session.jobId).then(
-      (job) => job === undefined || jobFinder(sessionJobs([job]))(session) === undefined,
+      (run) => run === undefined || runFinder(sessionRuns([run]))(session) === undefined,
       () => false,
     )
     if (isAbsent) this.#lookups.set(session.id, 'absent')
     else this.#lookups.delete(session.id)
   }
 
-  /** Returns the agent's answer. After the end of the job, only an answer to a later question counts. */
-  #agentResponse(session: Session, job: Job | undefined, now: number): AgentResponse | undefined {
+  /** Returns the agent's answer. After the end of the run, only an answer to a later question counts. */
+  #agentResponse(session: Session, run: Run | undefined, now: number): AgentResponse | undefined {
     const { heartbeats } = this.#deps
     const beat = heartbeats.of(session)
     const answer = beat && { answer: beat.answer, forMs: now - beat.since }
     const key = `${session.id}.${session.epoch}`
-    const hasEnded = job === undefined || isFinalStatus(job.status)
+    const hasEnded = run === undefined || isFinalStatus(run.status)
     const isUnexplained =
       beat?.answer === 'refused' || (beat?.answer === 'silent' && session.reasonCode === null)
     if (isOpen(session) && !hasEnded && isUnexplained) {
-      // A plugin that rarely asks its cluster does so soon for a single job, and then knows whether it has ended or is suspended.
-      this.#deps.launcher.get(job.id).catch(() => undefined)
+      // A plugin that rarely asks its cluster does so soon for a single run, and then knows whether it has ended or is suspended.
+      this.#deps.launcher.get(run.id).catch(() => undefined)
     }
     if (!isOpen(session) || !hasEnded) {
       this.#ends.delete(key)

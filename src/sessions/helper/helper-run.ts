@@ -2,7 +2,7 @@ import {
   AGENT_TAG,
   HELPER_TAG,
   INSTALLATION,
-  type Job,
+  type Run,
   type JobSpec,
   NODE_PROGRAM,
 } from '../../launcher/service/job.ts'
@@ -10,7 +10,7 @@ import {
 /** Calls of the file system that wait for a slow disk must not delay others. */
 export const FILE_SERVER_ENVIRONMENT = { UV_THREADPOOL_SIZE: '16' } as const
 
-/** A short job fits before a reservation. The next request starts a new helper. */
+/** A short run fits before a reservation. The next request starts a new helper. */
 const TIME_LIMIT_SECONDS = 1800
 
 const NUMBER_TAG = 'helper-number:'
@@ -18,8 +18,8 @@ const HOUR_MS = 3_600_000
 const NUMBERS_PER_HOUR = 1000
 
 /** One of the helpers that a user has had. Each has a higher number than the one before. */
-export interface HelperJob {
-  readonly job: Job
+export interface HelperRun {
+  readonly run: Run
   readonly number: number
 }
 
@@ -28,24 +28,24 @@ export function helpersTag(fingerprint: string): string {
   return `atelier-helper:${fingerprint}`
 }
 
-/** Returns the helper with the highest number among the jobs of a user. */
-export function newestHelper(jobs: readonly Job[]): HelperJob | undefined {
-  const helpers = jobs.map((job) => {
-    const tag = job.tags.find((each) => each.startsWith(NUMBER_TAG)) ?? ''
-    return { job, number: Number(tag.slice(NUMBER_TAG.length)) }
+/** Returns the helper with the highest number among the runs of a user. */
+export function newestHelper(runs: readonly Run[]): HelperRun | undefined {
+  const helpers = runs.map((run) => {
+    const tag = run.tags.find((each) => each.startsWith(NUMBER_TAG)) ?? ''
+    return { run, number: Number(tag.slice(NUMBER_TAG.length)) }
   })
   return helpers.toSorted((a, b) => b.number - a.number)[0]
 }
 
 /**
- * Returns the number of the next helper. Nodes that ask at the same time get the same number, and so submit the same job.
+ * Returns the number of the next helper. Nodes that ask at the same time get the same number, and so submit the same run.
  * The hour keeps numbers, and with them keys, from repeating after the cluster has forgotten the last helper.
  */
 export function nextNumber(last: number | undefined, now: number): number {
   return Math.max((last ?? 0) + 1, Math.floor(now / HOUR_MS) * NUMBERS_PER_HOUR)
 }
 
-/** Returns the job of a helper: the file server behind a session agent with this key. */
+/** Returns the run of a helper: the file server behind a session agent with this key. */
 export function helperSpec(helper: {
   readonly user: string
   readonly cluster: string

@@ -5,7 +5,7 @@ import type { SiteImages } from '../images/site-images.ts'
 import type { Ide, OwnProgram } from '../ides/ide.ts'
 import { parseUsedPrograms, SESSION_MARK, type UsedProgram } from '../environments/used-programs.ts'
 import type { Versions } from '../environments/versions.ts'
-import { isFinalStatus, type Job, type JobSpec, STATE_FIELDS } from '../launcher/service/job.ts'
+import { isFinalStatus, type Run, type JobSpec, STATE_FIELDS } from '../launcher/service/job.ts'
 import type { Launcher } from '../launcher/service/launcher.ts'
 import type { RowCopies } from '../launcher/row-copies.ts'
 import { copyOfSession, runKey, type SessionCopy } from './take-back/session-copy.ts'
@@ -45,12 +45,12 @@ const TAIL_BYTES = 32 * 1024
 /** The number of running documents that users see. */
 const MAX_RUNNING = 20
 
-/** A Launcher job of a session. */
-export interface SessionJob {
-  readonly job: Job
+/** A run with its session. */
+export interface SessionRun {
+  readonly run: Run
   readonly session: string
   /**
-   * The epoch of the session for which the job was started. A job of an older epoch is superseded.
+   * The epoch of the session for which the run was started. A run of an older epoch is superseded.
    */
   readonly epoch: number
 }
@@ -67,22 +67,22 @@ interface ApiAccess {
 }
 
 /**
- * Returns a function that finds the job of a session's current epoch. If there are several, it
- * prefers the running one. The user must match, because users can change the tags of their jobs on a batch system.
+ * Returns a function that finds the run of a session's current epoch. If there are several, it
+ * prefers one that has not ended. The user must match, because users can change the tags of their runs on a batch system.
  */
-export function jobFinder(
-  jobs: readonly SessionJob[],
-): (session: Pick<Session, 'id' | 'epoch' | 'user'>) => Job | undefined {
-  const found = new Map<string, Job>()
-  for (const { job, session, epoch } of jobs) {
-    const key = `${session}.${epoch}.${job.user}`
+export function runFinder(
+  runs: readonly SessionRun[],
+): (session: Pick<Session, 'id' | 'epoch' | 'user'>) => Run | undefined {
+  const found = new Map<string, Run>()
+  for (const { run, session, epoch } of runs) {
+    const key = `${session}.${epoch}.${run.user}`
     const known = found.get(key)
-    if (known === undefined || isFinalStatus(known.status)) found.set(key, job)
+    if (known === undefined || isFinalStatus(known.status)) found.set(key, run)
   }
   return ({ id, epoch, user }) => found.get(`${id}.${epoch}.${user}`)
 }
 
-interface SessionJobsDeps {
+interface SessionRunsDeps {
   readonly launcher: Launcher
   readonly ideOf: (name: IdeName, cluster?: string | null) => Ide
   readonly secretOf: (session: Session) => string
@@ -96,40 +96,40 @@ interface SessionJobsDeps {
   readonly runtimes: Pick<Runtimes, 'noteUse' | 'delivering'>
   readonly versions: Pick<Versions, 'choose'>
   readonly images: Pick<SiteImages, 'reference'>
-  /** Distinguishes these jobs from those of other clusters that use the same Launcher. */
+  /** Distinguishes these runs from those of other clusters that use the same Launcher. */
   readonly cluster: string
   /** The Launcher cluster of sessions on this server. The Launcher's default may change while they run. */
   readonly nodeCluster?: string | undefined
 }
 
-/** Manages the jobs of sessions: a session is a Launcher job that listens. */
-export class SessionJobs {
-  readonly #deps: SessionJobsDeps
-  /** The tag of all session jobs of this cluster of nodes. */
+/** Manages the runs of sessions in the Launcher. */
+export class SessionRuns {
+  readonly #deps: SessionRunsDeps
+  /** The tag of all session runs of this cluster of nodes. */
   readonly tag: string
 
-  constructor(deps: SessionJobsDeps) {
+  constructor(deps: SessionRunsDeps) {
     this.#deps = deps
     this.tag = `atelier-session:${deps.cluster}`
   }
 
-  /** Lists the jobs of all sessions that this Launcher knows, or of some of them, without the details of their submissions. */
-  async list(ids?: ReadonlySet<string>): Promise<readonly SessionJob[]> {
+  /** Lists the runs of all sessions that this Launcher knows, or of some of them, without the details of their submissions. */
+  async list(ids?: ReadonlySet<string>): Promise<readonly SessionRun[]> {
     const queries = ids === undefined ? [[]] : [...ids].map((id) => [`session:${id}`])
     const lists = queries.map((tags) =>
       this.#deps.launcher.list([this.tag, ...tags], STATE_FIELDS, this.#deps.nodeCluster),
     )
-    return sessionJobs((await Promise.all(lists)).flat())
+    return sessionRuns((await Promise.all(lists)).flat())
   }
 
-  /** Submits the session's job, only once per epoch even if called repeatedly. */
-  async submit(session: Session): Promise<Job> {
+  /** Submits the session's run, only once per epoch even if called repeatedly. */
+  async submit(session: Session): Promise<Run> {
     const { spec, key } = await this.submission(session)
     return this.#deps.launcher.submit(withScriptInEnvironment(spec), key)
   }
 
   /**
-   * Returns the job that runs the session's IDE, and the key that identifies its submission.
+   * Returns the run of the session's IDE, and the key that identifies its submission.
    * `program` is what the command `atelier` runs in the session. Throws `ImageNotReady`.
    */
   async submission(
@@ -180,24 +180,24 @@ export class SessionJobs {
     return { spec: await this.#deps.copies.attach(chosen, key, copyOfSession(session)), key }
   }
 
-  /** Returns the copy of its session's row that a job carries; undefined if it has no valid one. */
-  async copyOf({ job, session: id, epoch }: SessionJob): Promise<SessionCopy | undefined> {
+  /** Returns the copy of its session's row that a run carries; undefined if it has no valid one. */
+  async copyOf({ run, session: id, epoch }: SessionRun): Promise<SessionCopy | undefined> {
     // Lists may omit the metadata.
-    const whole = await this.#deps.launcher.get(job.id)
+    const whole = await this.#deps.launcher.get(run.id)
     return whole && this.#deps.copies.read(whole, runKey({ id, epoch }))
   }
 
-  /** Ends the job, whether it waits or runs. */
-  async end(job: Job, ending: Ending): Promise<void> {
-    await endJob(this.#deps.launcher, job, ending)
+  /** Ends the run, whether it waits or runs. */
+  async end(run: Run, ending: Ending): Promise<void> {
+    await endJob(this.#deps.launcher, run, ending)
   }
 
   /**
-   * Returns where the session's job listens. Throws IDE_UNREACHABLE if the back end does not report
+   * Returns where the session's run listens. Throws IDE_UNREACHABLE if the back end does not report
    * it.
    */
-  async location(job: Job): Promise<Location> {
-    const { socket } = await this.#deps.launcher.network(job.id)
+  async location(run: Run): Promise<Location> {
+    const { socket } = await this.#deps.launcher.network(run.id)
     if (socket === null) throw new AtelierError('IDE_UNREACHABLE')
     return { kind: 'socket', path: socket }
   }
@@ -264,12 +264,12 @@ export class SessionJobs {
   }
 
   /** Returns the Python and R that the log of a ready session names; null if the log does not arrive in time. */
-  async programs(job: Job): Promise<readonly UsedProgram[] | null> {
+  async programs(run: Run): Promise<readonly UsedProgram[] | null> {
     const left = new AbortController()
     const timer = setTimeout(() => left.abort(), PROGRAMS_MS)
     let log = ''
     try {
-      for await (const { output } of this.#deps.launcher.output(job.id, left.signal)) {
+      for await (const { output } of this.#deps.launcher.output(run.id, left.signal)) {
         log += output
         if (log.includes(SESSION_MARK))
           return parseUsedPrograms(log.slice(0, log.lastIndexOf('\n') + 1), SESSION_MARK)
@@ -285,8 +285,8 @@ export class SessionJobs {
   }
 
   /** Returns the last lines of the IDE's output; empty if they are not available. */
-  async lastLines(session: Session, job: Job): Promise<string> {
-    const output = await this.#deps.launcher.tail(job.id, TAIL_BYTES).catch(() => '')
+  async lastLines(session: Session, run: Run): Promise<string> {
+    const output = await this.#deps.launcher.tail(run.id, TAIL_BYTES).catch(() => '')
     return logTail(output, this.#deps.secretOf(session), this.#deps.access.tokenOf(session))
   }
 
@@ -317,23 +317,23 @@ export class SessionJobs {
   }
 }
 
-/** Returns the jobs that run sessions, with their sessions and epochs. */
-export function sessionJobs(jobs: readonly Job[]): readonly SessionJob[] {
-  return jobs.flatMap((job) => {
-    const session = sessionOf(job)
-    return session === undefined ? [] : [{ job, session, epoch: epochOf(job) }]
+/** Returns the runs of sessions, with their sessions and epochs. */
+export function sessionRuns(runs: readonly Run[]): readonly SessionRun[] {
+  return runs.flatMap((run) => {
+    const session = sessionOf(run)
+    return session === undefined ? [] : [{ run, session, epoch: epochOf(run) }]
   })
 }
 
-/** Returns the id of the session that a job runs; undefined for other jobs. */
-export function sessionOf(job: Job): string | undefined {
-  return tagged(job, 'session')
+/** Returns the id of the session of a run; undefined for other runs. */
+export function sessionOf(run: Run): string | undefined {
+  return tagged(run, 'session')
 }
 
-function tagged({ tags }: Job, name: string): string | undefined {
+function tagged({ tags }: Run, name: string): string | undefined {
   return tags.find((tag) => tag.startsWith(`${name}:`))?.slice(name.length + 1)
 }
 
-function epochOf(job: Job): number {
-  return Number(tagged(job, 'epoch') ?? 1)
+function epochOf(run: Run): number {
+  return Number(tagged(run, 'epoch') ?? 1)
 }
