@@ -26,7 +26,7 @@ export function knownMishap(output: string): string | undefined {
     return 'The certificate of the package registry is not trusted.'
   }
   if (
-    /ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|ETIMEDOUT|ERR_SOCKET_TIMEOUT|Temporary failure|Failed to establish|timed out|Could not fetch|Unable to locate package|Could not resolve|Could not connect|HTTP 000|error sending request/i.test(
+    /ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|ETIMEDOUT|ERR_SOCKET_TIMEOUT|Temporary failure|Failed to establish|timed out|Could not fetch|Unable to locate package|Could not resolve(?! dependency)|Could not connect|HTTP 000|error sending request/i.test(
       output,
     )
   ) {

@@ -10,7 +10,10 @@ import { tryVsCode } from './try-vscode.ts'
 import { bringCompiler, compileModules } from './vscode-native.ts'
 import { adjustCodeServer, dropDependencies, dropUnused } from './vscode-package.ts'
 
-/** The version of code-server to install, and the major version of Node that it needs. */
+/**
+ * The version of code-server to install, and the major version of Node that it needs. The package of 4.151 has no
+ * npm-shrinkwrap.json, and npm cannot resolve the beta versions that it names.
+ */
 const CODE_SERVER = '4.139.1'
 const NODE = '24'
 
