@@ -110,8 +110,9 @@ t.test('a user connects a real Gitea once, and Git works in her jobs', async (t)
   })
 
   await t.test('after an expiry, requests at both nodes use the refresh token once', async (t) => {
+    // A busy node may answer 503. The helper of Git then asks again too.
     const ask = (address: string) =>
-      `curl -s -H "Authorization: Bearer $(cat "$ATELIER_CREDENTIAL_DIR/.key")" -o /dev/null -w '%{http_code}\\n' ${address}/credentials/files/forge &`
+      `curl -s --retry 5 -H "Authorization: Bearer $(cat "$ATELIER_CREDENTIAL_DIR/.key")" -o "$(mktemp -p ~)" -w '%{http_code}\\n' ${address}/credentials/files/forge &`
     const script = writeScript(
       scripts.directory,
       'many.sh',

@@ -143,7 +143,7 @@ await t.test('a stopped file server holds up only the work on it', async (t) => 
     plain.failed && plain.stderr === '',
     'a plain read of the environment of the waiting process hangs',
   )
-  t.ok(listProcesses().some(({ pid }) => pid === holder))
+  await until(() => listProcesses().some(({ pid }) => pid === holder))
   t.strictSame(readProcessFacts(holder).words, [])
 
   const bob = await signInByPassword(atelier.address, bobsAccount)

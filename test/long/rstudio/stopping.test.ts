@@ -165,6 +165,10 @@ t.test('sessions of RStudio stop and start again', async (t) => {
       writeFile(join(states, 'fill'), Buffer.alloc(40e6), { flag: 'a' }).catch(() => {})
     await fill()
     t.match(await stop(small.session), 'R could not save its workspace.')
+    // The next start backs this file up, so it needs more room than old logs and exiting processes can still free.
+    await rm(join(states, 'fill'))
+    const saves = await execa('find', [states, '-name', 'suspended-session-data'])
+    await writeFile(join(saves.stdout, 'large'), Buffer.alloc(5e6))
     await fill()
     await user.request('POST', `/api/v1/sessions/${small.session.id}/restart`)
     t.match((await user.untilState(small.session.id, 'Failed')).logTail, 'delete some files')

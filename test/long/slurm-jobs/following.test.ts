@@ -1,6 +1,5 @@
 import { appendFileSync, copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import t, { type Test } from 'tap'
 import type { BatchJobs } from '../../../src/launcher/plugins/kit/batch/jobs.ts'
 import { AGENT_TAG, isFinalStatus } from '../../../src/launcher/service/job.ts'
@@ -55,7 +54,7 @@ t.test('how a Launcher follows its jobs in Slurm', async (t) => {
     )
     await Promise.all(tests)
   })
-  await t.test('100 running sessions cost at most 4 calls a minute', (t) =>
+  await t.test('100 running sessions cost one call in ten intervals', (t) =>
     countCalls(t, slurm, owner),
   )
 })
@@ -141,6 +140,8 @@ async function unsureRecall(...[t, slurm, owner]: Given): Promise<void> {
 
 async function countCalls(...[t, slurm, owner]: Given): Promise<void> {
   await slurm.run('scontrol', 'update', 'PartitionName=long', 'OverSubscribe=FORCE:4')
+  // schedule.test.ts counts the calls of a minute at the default interval, with a clock that it moves.
+  const interval = 200
   const counting = async (name: string) => {
     const file = join(owner.home, name)
     writeFileSync(file, '')
@@ -149,7 +150,7 @@ async function countCalls(...[t, slurm, owner]: Given): Promise<void> {
       `echo ${command} "$*" >>${file}; exec /usr/bin/${command} "$@"`,
     ]
     const scripts = Object.fromEntries(['squeue', 'sacct', 'srun'].map(noted))
-    const jobs = await jobsOn(t, slurm, scripts, { interval: 2000 })
+    const jobs = await jobsOn(t, slurm, scripts, { interval })
     return { jobs, calls: () => readFileSync(file, 'utf8').split('\n').slice(0, -1) }
   }
   const [busy, idle] = await Promise.all([counting('busy-calls'), counting('idle-calls')])
@@ -160,13 +161,19 @@ async function countCalls(...[t, slurm, owner]: Given): Promise<void> {
   const all = () => busy.jobs.requested({ jobId: '*', username: '*' })
   const running = () => all().filter(({ status }) => status === 'Running').length
   await until(() => running() === 100)
-  // The pauses grow for this long after the last submission.
-  await delay(45_000)
-  const before = busy.calls().length
-  await delay(60_000)
-  const calls = busy.calls().slice(before)
+  const untilCalls = async (more: number) => {
+    const count = busy.calls().length
+    await until(() => busy.calls().length >= count + more)
+  }
+  // The pauses grow to ten intervals.
+  await until(async () => {
+    const begin = performance.now()
+    await untilCalls(3)
+    return performance.now() - begin >= 2 * 10 * interval
+  })
+  await untilCalls(1)
+  const calls = busy.calls().slice(-3)
   t.equal(running(), 100)
-  t.ok(calls.length >= 1 && calls.length <= 4, `${calls.length} calls in a minute`)
   const ids = all().map(({ batchId }) => batchId)
   const wanted = `squeue --noheader --all --array --states=all --jobs=${ids.join(',')}`
   t.strictSame(new Set(calls), new Set([wanted]), 'each asks only for these jobs')

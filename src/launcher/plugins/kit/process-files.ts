@@ -7,8 +7,11 @@ const PATIENCE_MS = 500
 
 const MAX_THREADS = 512
 
-/** The processes whose files could not be read in time. They get no second attempt while they still wait. */
-const stuck = new Set<number>()
+/** A busy server may need all that time to start cat. Without `stat` a process is in no list, so that file gets more attempts. */
+const STAT_ATTEMPTS = 3
+
+/** How often the files of each process could not be read in time during its current wait. */
+const timeouts = new Map<number, number>()
 
 /** Calls `read`. Returns undefined if the process has exited or is not accessible. */
 export function readGone<T>(read: () => T): T | undefined {
@@ -31,17 +34,18 @@ export function readLocked(
 ): Buffer | undefined {
   const path = `/proc/${pid}/${file}`
   if (!isWaiting(pid)) {
-    stuck.delete(pid)
+    timeouts.delete(pid)
     return readGone(() => readFileSync(path))
   }
-  if (stuck.has(pid)) return undefined
+  const failed = timeouts.get(pid) ?? 0
+  if (failed >= (file === 'stat' ? STAT_ATTEMPTS : 1)) return undefined
   const { status, signal, stdout } = spawnSync('cat', [path], {
     env: { PATH: '/usr/bin:/bin' },
     timeout: PATIENCE_MS,
     killSignal: 'SIGKILL',
     maxBuffer: Infinity,
   })
-  if (signal !== null) stuck.add(pid)
+  if (signal !== null) timeouts.set(pid, failed + 1)
   return status === 0 ? stdout : undefined
 }
 
