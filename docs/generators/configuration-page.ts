@@ -10,7 +10,7 @@ Atelier reads one TOML file in UTF-8: the file that \`--config\` or \`ATELIER_CO
 want to change. \`--set key=value\` overrides the file.
 
 \`\`\`sh
-atelier config check                    # lists all mistakes with their lines; run it before a reload or restart
+atelier config check                    # lists the mistakes with their lines; run it before a reload or restart
 systemctl reload atelier                # applies the keys marked "reload"
 systemctl restart atelier               # applies all keys; sessions keep running
 atelier config example > atelier.toml   # creates a file with every key, commented out

@@ -24,7 +24,7 @@ const NOT_OURS =
   /^(HOME|USER|PWD|OLDPWD|SHLVL|_|TERM|LINES|COLUMNS|PYXTERM_\w+|JPY_\w+|JUPYTER_SERVER_\w+)$/
 
 t.test('the manual lists exactly the variables that the scripts export', async (t) => {
-  const scripts = ['src/ides', 'src/jobs/scripts']
+  const scripts = ['src/environments', 'src/ides', 'src/jobs/scripts']
     .flatMap((top) => readdirSync(top, { recursive: true }).map((file) => join(top, String(file))))
     .filter((file) => file.endsWith('.sh'))
   const exported = scripts

@@ -72,6 +72,7 @@ for (const [output, message] of [
   ['Temporary failure resolving', 'The package registry is unreachable.'],
   ["EACCES: permission denied, mkdir '/x'", 'There is no write access to a file or folder.'],
   ['error: expected expression', undefined],
+  ['npm error Could not resolve dependency:', undefined],
 ] as const) {
   t.equal(knownMishap(output), message, `${output}: ${message ?? 'not a known error'}`)
 }

@@ -98,7 +98,7 @@ t.test('a job that ran gets its row back as it was submitted', async (t) => {
     t.equal(await orphans.check([await launch(row, { status })]), true)
     const written = { ...row, ...SUBMITTED, jobId: 'L-job-1' }
     t.strictSame([[...store.rows.values()], unfinished.all()], [[written], [written]], status)
-    t.strictSame(logged.warn, [{ job: 'job-1', user: 'ann', runId: 'L-job-1' }])
+    t.strictSame(logged.warn, [{ job: 'job-1', user: 'ann', launcherJob: 'L-job-1' }])
   }
 })
 
@@ -142,7 +142,7 @@ t.test('a job without a copy keeps running, and administrators get one warning',
   const found = await launch(workbenchJob(), { metadata: {} })
   for (const _ of [1, 2]) await orphans.checkActive([found], [])
   t.strictSame([store.rows.size, controls], [0, []])
-  t.strictSame(logged.warn, [{ job: 'job-1', user: 'ann', runId: 'L-job-1' }])
+  t.strictSame(logged.warn, [{ job: 'job-1', user: 'ann', launcherJob: 'L-job-1' }])
   await orphans.checkActive([], [])
   await orphans.checkActive([await launch()], [])
   t.equal(store.rows.size, 1, 'a later job with the same id is checked anew')
@@ -175,7 +175,7 @@ t.test('a job whose row has ended is stopped once, and killed after the timeout'
   pass(200)
   await orphans.checkActive([found], [])
   t.strictSame(controls, ['stop L-job-1', 'kill L-job-1'])
-  t.strictSame(logged.warn, [{ job: 'job-1', runId: 'L-job-1' }])
+  t.strictSame(logged.warn, [{ job: 'job-1', launcherJob: 'L-job-1' }])
 })
 
 t.test('a job that cannot be stopped does not hold back new jobs', async (t) => {

@@ -17,7 +17,7 @@ export function configCommand(context: CliContext): Command {
   const check = describe(withJson(withConfig(new Command('check'))), {
     summary: 'check the configuration and show the resulting values',
     description:
-      'Checks the configuration without starting anything. If it is valid, the command prints all values with secrets hidden, then warnings, and last its verdict. If not, it lists all mistakes with file, line, key and allowed values, and exits with code 1.',
+      'Checks the configuration without starting anything. If it is valid, the command prints all values with secrets hidden, then warnings, and last its verdict. If not, it lists the mistakes with file, line, key and allowed values, and exits with code 1.',
     examples: [
       ['atelier config check', 'before a restart or reload'],
       ['atelier config check --config new.toml', 'checks a file before you use it'],
