@@ -13,6 +13,7 @@ import type { Site } from './site/site.ts'
 /** The files that a data directory keeps without sessions and running jobs. The records and outputs of ended jobs stay. */
 const KEPT = [
   /^(installation|audit\/last-seen\.json|launcher\/launcher\.(conf|key|sock))$/,
+  /^launcher\/private-ports\.required$/,
   /^jobs\/[0-9a-z]{12}\/[a-z-]+(\.json)?$/,
   /^jobs-Slurm\/jobs\/[\w-]+\.json$/,
   /^job-output\//,

@@ -22,6 +22,10 @@ const TEMPORARY = [
   '-o',
   '-name',
   '.job.*',
+  // A user who stops being an editor of a team during a job cannot remove the copy there.
+  '!',
+  '-path',
+  '*/teams/*',
   '-o',
   '-type',
   's',
