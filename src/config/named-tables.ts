@@ -21,7 +21,7 @@ const LIMITS: NamedTable = {
 
 const PROFILES: NamedTable = {
   introduction:
-    'Resource profiles, one table each with a name of your choice. Users choose a profile when they start a session, and the first one is the default. Without profiles, every session may use the whole server.',
+    'Resource profiles, one table each with a name of your choice. Users choose a profile when they start a session, and the first one is the default. Without profiles, a session gets the limits of its user.',
   example: 'large',
   badName:
     'is not a valid name; it must have up to 31 characters of a to z, 0 to 9 and -, and begin with a letter',

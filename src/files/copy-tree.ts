@@ -70,9 +70,10 @@ export class TreeCopy {
         })
         return keepTimes(onDisk(draft), found)
       }
-      await about(target, 'create', () => mkdir(onDisk(draft), this.#modeOf(found) | 0o700))
+      const mode = this.#deps.enters ? this.#modeOf(found) | 0o700 : 0o700
+      await about(target, 'create', () => mkdir(onDisk(draft), mode))
       await withPinned(onDisk(draft), PIN | constants.O_DIRECTORY, async (folder) => {
-        if (this.#deps.enters) await this.#setMode(folder, found)
+        await (this.#deps.enters ? this.#setMode(folder, found) : this.#keepGroup(folder, found))
         for (const name of await readdir(source, 'latin1')) {
           await this.write(`${folder}/${name}`, `${source}/${name}`, `${below}/${name}`)
         }
@@ -143,6 +144,16 @@ export class TreeCopy {
     return found.mode !== mode
   }
 
+  /**
+   * Gives a copy the group of its original, unless it leaves a shared folder. If the groups differ afterwards, lowers the
+   * group's rights in `found` to those of all other users.
+   */
+  async #keepGroup(copy: string, found: Stats): Promise<void> {
+    if ((await stat(copy)).gid === found.gid) return
+    if (!this.#deps.leaves) await chown(copy, -1, found.gid).catch(() => undefined)
+    if ((await stat(copy)).gid !== found.gid) found.mode &= ~0o070 | ((found.mode & 0o007) << 3)
+  }
+
   async #linkOrCopy(source: Bytes, to: Bytes, original: Original & { readonly below: Bytes }) {
     const { below, found } = original
     const key = `${found.dev} ${found.ino}`
@@ -172,6 +183,7 @@ export class TreeCopy {
       await (hasAcl ? copyBytes(source, copy) : copyContent(source, copy, found))
       // Node also copies the group.
       if (inherited !== undefined) await chown(copy, -1, inherited).catch(() => undefined)
+      if (!this.#deps.enters) await this.#keepGroup(copy, found)
       // The copy has another owner, whose rights a setuid program would get.
       if (((await stat(copy)).mode & 0o7777) !== this.#modeOf(found))
         await chmod(copy, this.#modeOf(found)).catch((error: unknown) => {

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import {
   chmodSync,
+  chownSync,
   linkSync,
   lstatSync,
   lutimesSync,
@@ -18,6 +19,7 @@ import { createServer } from 'node:net'
 import t from 'tap'
 import { TreeCopy } from '../../src/files/copy-tree.ts'
 import { TestHome } from './fixtures.ts'
+import { needs } from '../fixtures/needs.ts'
 
 /** Writes the copy of an entry to `draft`. Its final name is `copy`. */
 async function copyOf(home: TestHome, name: string, { isMove = false } = {}): Promise<TreeCopy> {
@@ -188,4 +190,36 @@ t.test('a copy without the ACL of its original gives nobody more rights', async 
     [0o700, 0o600, 0o600, 0o640],
   )
   t.equal(readFileSync(home.at('copy/shared'), 'utf8'), 'x')
+})
+
+t.test('a copy gives the rights of a group to no other group', needs('accounts'), async (t) => {
+  const LAB = 4711
+  const home = new TestHome(t, { 'a/data': 'x', 'a/public': 'x' })
+  for (const [name, mode] of Object.entries({ a: 0o770, 'a/data': 0o660, 'a/public': 0o664 })) {
+    chownSync(home.at(name), -1, LAB)
+    chmodSync(home.at(name), mode)
+  }
+  const accessOf = async (target: string, crossing = {}) => {
+    const deps = { from: home.at('a'), target: home.at(target), isMove: false, ...crossing }
+    const copy = new TreeCopy(deps)
+    await copy.write(home.at(target))
+    await copy.finish()
+    const paths = ['.', 'data', 'public'].map((name) => home.at(`${target}/${name}`))
+    return paths.map((path) => [lstatSync(path).gid === LAB, modeOf(path)])
+  }
+  t.strictSame(
+    await accessOf('kept'),
+    [
+      [true, 0o770],
+      [true, 0o660],
+      [true, 0o664],
+    ],
+    'as with mv',
+  )
+  const leaves = { top: home.at('a'), others: 0 }
+  t.strictSame(await accessOf('left', { leaves }), [
+    [false, 0o700],
+    [false, 0o600],
+    [false, 0o644],
+  ])
 })

@@ -86,7 +86,7 @@ export const profilesTable = z
           'How much memory a session may use. The system kills a process that exceeds it. If Atelier cannot use cgroups, the limit applies to each process separately, and processors are not limited.',
         unit: 'MiB',
         least: 256,
-        otherwise: 'all of it',
+        otherwise: 'about a quarter of the memory on a server with several users, else all of it',
         example: 8192,
         reloadable: true,
       }),

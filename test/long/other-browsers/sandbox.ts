@@ -1,9 +1,9 @@
-import { lchown, mkdir, symlink, writeFile } from 'node:fs/promises'
+import { chmod, lchown, mkdir, symlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { execa } from 'execa'
 import type { Test } from 'tap'
 import { signIn } from '../../fixtures/api.ts'
-import { startTestAtelier } from '../../fixtures/atelier.ts'
+import { dataDirectory, startTestAtelier } from '../../fixtures/atelier.ts'
 import { makeAccount } from '../../fixtures/identity/accounts.ts'
 import type { Driver } from './driver.ts'
 import type { Tab } from './own-pages.ts'
@@ -49,6 +49,10 @@ export async function trySandbox(t: Test, tab: Tab): Promise<void> {
   await symlink('../private.csv', join(home, 'lab/linked.js'))
   await symlink('..', join(home, 'lab/home'))
   await lchown(join(home, 'lab/home'), NOBODY, NOBODY)
+  const team = await dataDirectory(t)
+  await execa('cp', ['-a', join(home, 'lab'), join(home, 'site_libs'), team])
+  await chmod(team, 0o755)
+  await symlink(team, join(home, 'team'))
   const { address, signInLink } = await startTestAtelier(t, [`launcher.user="${name}"`])
   const user = await signIn(signInLink)
   const person = new Person(tab as Driver)
@@ -77,6 +81,7 @@ export async function trySandbox(t: Test, tab: Tab): Promise<void> {
     const { url } = await user.start('jupyterlab')
     t.strictSame(await open(`${url}files/lab/report.html`), whole)
     t.strictSame(await open(`${url}files/lab/active.svg`), alone)
+    t.strictSame(await open(`${url}files/team/lab/report.html`), whole, 'outside the home')
     await tab.navigate(`${address}${url}lab/tree/lab/report.html`)
     await person.waitFor('jp-button', 'Trust HTML')
     await person.value(

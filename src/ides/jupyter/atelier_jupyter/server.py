@@ -34,6 +34,7 @@ IN_EXTENSION = [
     "pages.explain_missing_puller",
     "page_parts.serve_parts",
     "shared_folders.share_files",
+    "shared_folders.follow_links",
     "shared_folders.move_and_delete",
     "colleagues.answer_pages",
 ]

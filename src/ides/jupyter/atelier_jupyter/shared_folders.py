@@ -123,6 +123,14 @@ def share_files(change, _server):
     change.after_start(lambda server: server.contents_manager.register_post_save_hook(lambda os_path, **_: open_to_group(os_path)))
 
 
+def follow_links(_change: object, _server: object) -> None:
+    """Serves downloads, pictures and pages behind links such as ~/teams, as the editors do. Tornado 6.6 refuses these."""
+    from jupyter_server.base.handlers import AuthenticatedFileHandler
+
+    # Tornado's own option returns the resolved path, which Jupyter then cannot compare with its root.
+    AuthenticatedFileHandler._resolve_symlink_target = staticmethod(lambda path, *_: path)
+
+
 def move_and_delete(change, _server):
     from jupyter_server.services.contents import filemanager
 

@@ -11,7 +11,9 @@ export const limits: Check = {
   async run({ config, launcher }) {
     const configured = configuredLimits(config)
     if (configured.length === 0) {
-      return skipped('No limit of processors, memory or processes applies to this server.')
+      return skipped(
+        'No limit is configured. With several users and cgroups, each session and job gets about a quarter of the memory.',
+      )
     }
     const [cluster] = clustersOfType(config, 'local')
     const info = await launcher.clusterInfo(cluster).catch(() => undefined)
