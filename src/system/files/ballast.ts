@@ -9,7 +9,7 @@ const BALLAST_BYTES = 96 * 2 ** 20
 const MIN_FREE_BYTES = 48 * 2 ** 20
 /** The ballast is only taken from this much free space. */
 const AMPLE_BYTES = 3 * BALLAST_BYTES
-const RENEW_EVERY_MS = 600_000
+const RENEW_EVERY_MS = 60_000
 
 /**
  * Holds back some space in a file of `directory`, and frees it if the disk is full at a start. A database on that disk

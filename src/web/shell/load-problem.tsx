@@ -5,7 +5,20 @@ import { SmallButton } from './buttons.tsx'
 
 /** An error message, which screen readers announce. */
 export function Problem(props: ComponentProps<typeof Alert>): ReactNode {
-  return <Alert color="var(--atelier-bad)" icon={<IconAlertTriangle />} role="alert" {...props} />
+  return (
+    <Alert
+      ref={reveal}
+      color="var(--atelier-bad)"
+      icon={<IconAlertTriangle />}
+      role="alert"
+      {...props}
+    />
+  )
+}
+
+/** The buttons of a long dialog stay in view, so its error could appear unseen behind them. */
+function reveal(alert: HTMLElement | null): void {
+  if (alert?.closest('[role="dialog"]')) alert.scrollIntoView({ block: 'center' })
 }
 
 /** An error message with a button to try again; nothing without an error. */

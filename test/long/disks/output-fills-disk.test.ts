@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
 import { existsSync, mkdirSync, statfsSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
@@ -33,10 +34,10 @@ const atelier = await startTestAtelier(
 )
 const freeMib = () => (statfsSync(disk).bavail * statfsSync(disk).bsize) / MIB
 
-async function print(account: typeof ada, mib: number) {
+async function print(account: typeof ada, mib: number, loop = LOOP) {
   const user = await signInByPassword(atelier.address, account)
-  const script = join(account.home, 'loop.sh')
-  await runAs(account, ['sh', '-c', 'printf %s "$1" > "$0"', script, LOOP])
+  const script = join(account.home, `${randomUUID()}.sh`)
+  await runAs(account, ['sh', '-c', 'printf %s "$1" > "$0"', script, loop])
   const { id } = await submit(user, { script, args: [String(mib / 5)] })
   const job = await untilJob(user, id, { exitCode: 3 }, 300_000)
   return { job, output: await (await user.fetch(`/api/v1/jobs/${id}/output`)).text() }
@@ -55,12 +56,13 @@ await t.test('the outputs of a user share a total, and each keeps its end', asyn
   t.ok((await print(ben, 10)).output.length > 10 * MIB, 'another user has all room')
 })
 
-await t.test('a job that prints more than the disk holds leaves room to save', async (t) => {
+await t.test('five jobs that print at full speed leave room to save', async (t) => {
   let least = Infinity
   const watch = setInterval(() => (least = Math.min(least, freeMib())), 50)
-  const { output } = await print(ben, 600).finally(() => clearInterval(watch))
+  const prints = [1, 2, 3, 4, 5].map(() => print(ben, 200, LOOP.replace('; sleep 0.2', '')))
+  const jobs = await Promise.all(prints).finally(() => clearInterval(watch))
   t.ok(least > 20, `${least} MiB stayed free`)
-  t.match(output.slice(-100), /\nthe result\nKeyError: 7\n$/)
+  for (const { output } of jobs) t.match(output.slice(-100), /\nthe result\nKeyError: 7\n$/)
 })
 
 await t.test('after a restart on a full disk, a user signs in and deletes files', async (t) => {

@@ -5,6 +5,8 @@ import type { SessionResponse } from '../../fixtures/api.ts'
 import { RStudioPage } from '../../fixtures/sessions/rstudio-page.ts'
 import { until } from '../../fixtures/until.ts'
 import { rstudioUser } from './rstudio-user.ts'
+import { rename } from 'node:fs/promises'
+import { join } from 'node:path'
 
 t.test('variables and unsaved text outlast a second stop, and return from the bin', async (t) => {
   const { atelier, user, context, start, stop, startAgain } = await rstudioUser(t)
@@ -49,4 +51,21 @@ t.test('variables and unsaved text outlast a second stop, and return from the bi
   t.equal(await restored.value('model'), '42')
   await restored.editor.getByText('a day of typing').waitFor()
   t.match((await user.request('GET', '/api/v1/files/bin')).body, { total: 0 })
+})
+
+t.test('a session whose project has moved does not start without its variables', async (t) => {
+  const { account, user, start, stop, startAgain, write } = await rstudioUser(t)
+  await write({ 'study/study.Rproj': 'Version: 1.0\n' })
+  const [study, moved] = [join(account.home, 'study'), join(account.home, 'moved')]
+  const { session, rstudio, page } = await start({ folder: study })
+  await rstudio.value('w <- 7')
+  await stop(session)
+  await rename(study, moved)
+  await user.request('POST', `/api/v1/sessions/${session.id}/restart`)
+  const logTail = (await user.untilState(session.id, 'Failed')).logTail ?? ''
+  t.match(logTail, `saved in the project ${study}, which is missing`)
+  const load = /load\(.*\)/.exec(logTail)?.[0]
+  t.equal((await execa('Rscript', ['-e', `${load}; cat(w)`])).stdout, '7')
+  await rename(moved, study)
+  t.equal(await (await RStudioPage.open(page, user, await startAgain(session))).value('w'), '7')
 })

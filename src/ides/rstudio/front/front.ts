@@ -50,6 +50,7 @@ export async function runFront(context: FrontContext): Promise<number> {
   const { ATELIER_DIRECTORY: directory = '', ATELIER_SOCKET: socket = '' } = environment
   const state = new SessionState({ ...settings, environment, log })
   const isNew = state.open(folder)
+  state.requireProject()
   const workspace = new SavedWorkspace(state)
   const lost = workspace.recover()
   const r = new RProcess(directory)

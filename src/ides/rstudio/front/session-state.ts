@@ -84,19 +84,36 @@ export class SessionState {
     return readText(file) ?? ''
   }
 
+  /** Throws if the saved workspace belongs to a project that is gone. RStudio would begin a new one, and never return to it. */
+  requireProject(): void {
+    const [session, project] = [this.rSession(), this.#project()]
+    if (session === undefined || project === undefined || !isResumable(session)) return
+    if (tryOr(() => fs.readdirSync(project), []).some((name) => /\.Rproj$/i.test(name))) return
+    const variables = JSON.stringify(join(session, 'suspended-session-data/environment'))
+    throw new Error(
+      `This session was saved in the project ${project}, which is missing or has no .Rproj file. Put the project back there, and start the session again. To get only the variables, run this in another session: load(${variables})`,
+    )
+  }
+
   /**
    * Closes RStudio's folder in the open project to other accounts. It has unsaved text, and the handles that are the only
    * protection of terminals if a user turns their WebSockets on.
    */
   protectProject(): void {
-    const project = this.property('project')?.replace(/^~(?=\/)/, () => this.#deps.home)
+    const project = this.#project()
     const context = contextIn(this.folder)
-    if (!project?.startsWith('/') || context === undefined) return
+    if (project === undefined || context === undefined) return
     try {
       fs.chmodSync(join(project, '.Rproj.user', context), 0o700)
     } catch {
       // RStudio keeps the state of a read-only project in the session's own folder.
     }
+  }
+
+  /** Returns the absolute path of the open project's folder. */
+  #project(): string | undefined {
+    const project = this.property('project')?.replace(/^~(?=\/|$)/, () => this.#deps.home)
+    return project?.startsWith('/') ? project : undefined
   }
 
   #create(opens: string): void {

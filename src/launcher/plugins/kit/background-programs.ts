@@ -1,5 +1,6 @@
 import type { ProcStat } from '../../../system/proc-stat.ts'
 import { readOutputTarget, readTransferredBytes } from './process-files.ts'
+import { readMemory } from './processes.ts'
 
 /** The time between two readings of the counters, in ms. */
 const READ_EVERY_MS = 15_000
@@ -34,7 +35,7 @@ export class BackgroundPrograms {
 
   constructor(deps: BackgroundProgramsDeps = {}) {
     this.#deps = {
-      transferredBytes: readTransferredBytes,
+      transferredBytes: readMovedBytes,
       outputTarget: readOutputTarget,
       now: () => performance.now(),
       ...deps,
@@ -98,6 +99,12 @@ export class BackgroundPrograms {
     this.#counters = counters
     this.#readAt = now
   }
+}
+
+/** Linux does not count what a program receives with recv(2), so the growth of its peak memory counts too. */
+function readMovedBytes(pid: number): number | undefined {
+  const bytes = readTransferredBytes(pid)
+  return bytes === undefined ? undefined : bytes + readMemory(pid).peakBytes
 }
 
 function identity({ pid, startTime }: Program): string {

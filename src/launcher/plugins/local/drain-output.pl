@@ -8,8 +8,8 @@
 use strict;
 
 my ($architecture, $uid, $gid, $mode, @command) = @ARGV;
-my ($SETSID, $SIGPROCMASK, $SIGNALFD, $SETSCHEDULER, $O_DIRECT) =
-  @{ { x64 => [112, 14, 289, 144, 0x4000], arm64 => [157, 135, 74, 119, 0x10000] }->{$architecture} };
+my ($SETSID, $SIGPROCMASK, $SIGNALFD, $SETSCHEDULER, $FSTATFS, $O_DIRECT) =
+  @{ { x64 => [112, 14, 289, 144, 138, 0x4000], arm64 => [157, 135, 74, 119, 44, 0x10000] }->{$architecture} };
 my ($F_SETFL, $F_SETOWN, $F_SETSIG, $F_SETPIPE_SZ, $O_NONBLOCK, $O_ASYNC) = (4, 8, 10, 1031, 0x800, 0x2000);
 my ($SIGUSR1, $SIGIO, $SIGWRITE, $NOTICE_BYTES, $EAGAIN) = (10, 29, 40, 128, 11);
 
@@ -44,12 +44,28 @@ sub enable_order {
   return 1;
 }
 
+# The plugin trims the files only a few times a second, and a job can fill a disk faster. So each MiB waits while the disk is
+# within its reserve (disk-reserve.ts), and the longer the less of it is left.
+my $unchecked_bytes = 0;
+sub spare_reserve {
+  my ($file, $written) = @_;
+  return if ($unchecked_bytes += $written) < 1 << 20;
+  $unchecked_bytes = 0;
+  return if syscall($FSTATFS, fileno $file, my $facts = "\0" x 256) != 0;
+  my ($block_bytes, $blocks, $available) = unpack 'x8 q q x8 q', $facts;
+  my $reserve = $blocks * $block_bytes / 10;
+  $reserve = 5 << 30 if $reserve > 5 << 30;
+  my $shortage = $reserve / ($available * $block_bytes + 1);
+  select undef, undef, undef, $shortage > 2.5 ? 1 : 0.025 * $shortage**4 if $shortage > 1;
+}
+
 # Writes what is held of a stream, as far as the disk has room.
 sub store {
   my ($stream) = @_;
   while ($stream->{held} ne '') {
     my $written = syswrite $stream->{file}, $stream->{held} or return;
     substr $stream->{held}, 0, $written, '';
+    spare_reserve($stream->{file}, $written);
   }
   $stream->{drops} = 0;
 }

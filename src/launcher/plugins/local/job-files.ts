@@ -76,13 +76,15 @@ export class OutputFile {
   /** Frees the space of old output if the file is too large. */
   async trim(): Promise<void> {
     const { size } = await stat(this.path)
-    const isGrowingHead = size > KEPT_OUTPUT_BYTES && size < this.#head
-    if (isGrowingHead && bytesAboveReserve(await statfs(this.path)) < 0) {
+    if (size - this.#start <= KEPT_OUTPUT_BYTES) return
+    const isInReserve = bytesAboveReserve(await statfs(this.path)) < 0
+    if (isInReserve && size < this.#head) {
       // Readers may be beyond the size from before.
       this.#head = Math.min(this.#head, statSync(this.path).size)
       this.#onShorterHead?.()
     }
-    if (size - Math.max(this.head, this.#start) <= MAX_OUTPUT_BYTES) return
+    const maxBytes = isInReserve ? 2 * KEPT_OUTPUT_BYTES : MAX_OUTPUT_BYTES
+    if (size - Math.max(this.head, this.#start) <= maxBytes) return
     const cut = Math.floor((size - KEPT_OUTPUT_BYTES) / BLOCK) * BLOCK
     const from = this.#firstBlock * BLOCK
     // Set before the change, so that a reader in this part knows that its data may be invalid.

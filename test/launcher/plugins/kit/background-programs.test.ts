@@ -1,5 +1,7 @@
 import { execFileSync, spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
+import { once } from 'node:events'
+import { type AddressInfo, createServer } from 'node:net'
 import t from 'tap'
 import { BackgroundPrograms } from '../../../../src/launcher/plugins/kit/background-programs.ts'
 import { listProcesses } from '../../../../src/launcher/plugins/kit/processes.ts'
@@ -82,4 +84,24 @@ t.test('real programs are told apart', async (t) => {
   let working: readonly string[] = []
   await until(() => (working = names()).includes('perl'))
   t.strictSame(working, ['tail', 'perl'])
+})
+
+t.test('a download into memory counts as work', async (t) => {
+  const server = createServer((socket) => {
+    const timer = setInterval(() => socket.write(Buffer.alloc(200_000, 1)), 5)
+    socket.on('error', () => {}).on('close', () => clearInterval(timer))
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const { port } = server.address() as AddressInfo
+  const script = `import socket; s, parts = socket.create_connection(("127.0.0.1", ${port})), []
+while True: parts.append(s.recv(65536))`
+  const connected = once(server, 'connection')
+  const download = spawn('python3', ['-c', script], { stdio: 'ignore' })
+  t.teardown(() => (download.kill(), server.close()))
+  await connected
+  let now = 0
+  const background = new BackgroundPrograms({ now: () => (now += 15_000) })
+  const processes = [program(download.pid ?? 0, 'python3', OUTSIDE, 10)]
+  await until(() => background.find(processes).transferring.length > 0)
+  t.equal(download.exitCode, null)
 })
