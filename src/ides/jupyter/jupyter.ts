@@ -16,10 +16,10 @@ import { hasUnsavedOutput } from './kept-output/kept-output.ts'
 type JupyterName = 'jupyterlab' | 'jupyter-notebook'
 
 export const JUPYTER_PAGES: IdePages = {
-  // The second line has the pages of nbgitpuller, and the web apps of jupyter-server-proxy and Voilà.
+  // The second line has the pages of nbgitpuller and nbgrader, and the web apps of jupyter-server-proxy and Voilà.
   own: new RegExp(
     '^/(?:(?:nbclassic/)?(?:lab|doc|tree|notebooks|edit|view|consoles|terminals)|login|logout|static|nbextensions' +
-      '|git-pull|proxy|voila/(?:render|tree)|)(?:/|$)',
+      '|git-pull|formgrader|proxy|voila/(?:render|tree)|)(?:/|$)',
   ),
   folders: /^\/files\//,
 }

@@ -58,7 +58,7 @@ t.test('only the own pages of an IDE keep the origin', async (t) => {
     ],
     [
       JUPYTER_PAGES,
-      '/ /lab /lab/tree/a.html /notebooks/a.ipynb /tree?a /git-pull',
+      '/ /lab /lab/tree/a.html /notebooks/a.ipynb /tree?a /git-pull /formgrader/gradebook',
       '/files/lab/a.html /nbconvert/html/a.ipynb /nbclassic/files/a.html /voila/files/a.html /labels /new',
     ],
     [
