@@ -250,7 +250,7 @@ await t.test('a user works on a project in VS Code, with jobs and a web app', as
   await manualPicture('ssh', { page, height: 800 })
   t.match(
     ownErrors.join('\n'),
-    /^\/api\/v1\/files: .* 404 .*$/,
+    /^\/api\/v1\/sessions: .* 404 .*$/,
     'only the mistyped folder is an error',
   )
 })
