@@ -1,4 +1,3 @@
-import { join } from 'node:path'
 import { Command, Option } from 'commander'
 import { installationOf } from '../../../launcher/service/job.ts'
 import type { CliContext } from '../../context.ts'
@@ -112,8 +111,7 @@ async function runSlurm(context: CliContext, options: SlurmOptions): Promise<voi
     ...pluginDeps(context, 'slurm', options),
     scratchPath: options.scratchPath,
     user: options.user ?? (options.unprivileged ? context.account.name : undefined),
-    // The entry file is in dist/src.
-    installation: join(context.script, '../../../..'),
+    installation: installationOf(context.script),
     idesDirectory: options.idesDirectory,
     umask: options.umask,
   })
