@@ -3,12 +3,12 @@ import { execa } from 'execa'
 import t, { type Test } from 'tap'
 import { parameterNotebook } from '../fixtures/jobs/parameter-notebook.ts'
 
-const PROGRAM = join(import.meta.dirname, '../../src/jobs/scripts/notebook-parameters.py')
+const PROGRAM = join(import.meta.dirname, '../../src/jobs/scripts/parameters.py')
 
 /** Returns the new cell, followed by the warnings. */
 async function cellOf(t: Test, notebook: string, ...given: string[]): Promise<string> {
   const file = join(t.testdir({ 'a.ipynb': notebook }), 'a.ipynb')
-  const { stdout, stderr } = await execa('python3', ['-I', PROGRAM, file, ...given])
+  const { stdout, stderr } = await execa('python3', ['-I', PROGRAM, 'notebook', file, ...given])
   return JSON.parse(stdout) + stderr
 }
 

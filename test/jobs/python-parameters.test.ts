@@ -5,7 +5,7 @@ import { warningsIn } from '../../src/jobs/output/job-warnings.ts'
 import { programText } from '../../src/system/program-text.ts'
 
 const PROGRAM = programText(
-  new URL(`file://${process.cwd()}/src/jobs/scripts/python-parameters.py`),
+  new URL(`file://${process.cwd()}/src/jobs/scripts/parameters.py`),
 )
 const cell = [
   '```{python}',
@@ -14,18 +14,21 @@ const cell = [
   'n = 1',
   'draft = True',
   'free = None',
+  'code: str = None',
+  'rate = 0.5',
   '```',
 ]
 const document = ['```{python}', 'other = 1', '```', ...cell].join('\r\n')
 
 function convert(t: Test, ...given: string[]) {
   const file = join(t.testdir({ 'a.qmd': document }), 'a.qmd')
-  return spawnSync('python3', ['-I', '-c', PROGRAM, file, ...given], { encoding: 'utf8' })
+  return spawnSync('python3', ['-I', '-c', PROGRAM, 'report', file, ...given], { encoding: 'utf8' })
 }
 
 t.test('a value gets the type of its default', async (t) => {
   const { stdout, stderr } = convert(t, 'zip=01234', 'n=010', 'draft=no', 'free=[1, 2]')
   t.strictSame([stdout, stderr], ['"zip": "01234"\n"n": 10\n"draft": false\n"free": [1, 2]\n', ''])
+  t.equal(convert(t, 'code=123', 'rate=-inf').stdout, '"code": "123"\n"rate": -.inf\n')
   t.match(convert(t, 'n=0,5'), { status: 126, stderr: /n must be a number/ })
 })
 
@@ -34,6 +37,6 @@ t.test('an unknown name and lost zeros are warnings', async (t) => {
   t.equal(status, 0)
   t.match(
     warningsIn(stderr).join('\n'),
-    /no parameter other\. It has: zip, n, draft, free\n.*free loses its leading zeros/,
+    /no parameter other\. It has: zip, n, draft, free, code, rate\n.*free loses its leading zeros/,
   )
 })

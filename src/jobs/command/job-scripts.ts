@@ -17,15 +17,14 @@ const SCRIPTS = {
   report: programText(new URL('../scripts/report-job.sh', import.meta.url)),
   shell: programText(new URL('../scripts/shell-job.sh', import.meta.url)),
 } as const
+const PARAMETERS = programText(new URL('../scripts/parameters.py', import.meta.url))
 /** The programs in other languages that these scripts run. */
 const PROGRAMS = {
   r: { GIVEN_R_PRELUDE: programText(new URL('../scripts/r-prelude.R', import.meta.url)) },
   python: {},
   report: {
     GIVEN_RENDER: programText(new URL('../scripts/render-report.R', import.meta.url)),
-    GIVEN_PYTHON_PARAMETERS: programText(
-      new URL('../scripts/python-parameters.py', import.meta.url),
-    ),
+    GIVEN_PARAMETERS: PARAMETERS,
   },
   shell: {
     GIVEN_BASH_PRELUDE: programText(new URL('../scripts/bash-prelude.sh', import.meta.url)),
@@ -34,9 +33,6 @@ const PROGRAMS = {
 const AFTER_RESULTS = programText(new URL('../scripts/after-results.sh', import.meta.url))
 const BATCH_FILES = programText(new URL('../scripts/batch-files.sh', import.meta.url))
 const NOTEBOOK = programText(new URL('../scripts/notebook-job.sh', import.meta.url))
-const NOTEBOOK_PARAMETERS = programText(
-  new URL('../scripts/notebook-parameters.py', import.meta.url),
-)
 const START_KERNEL = programText(new URL('../../ides/jupyter/start-ipykernel.py', import.meta.url))
 const START_R_KERNEL = programText(new URL('../../ides/jupyter/start-r-kernel.R', import.meta.url))
 const R_KERNEL = [
@@ -98,7 +94,7 @@ export function notebookScript(
     GIVEN_JUPYTER: join(binDirectory ?? dirname(words[0]), basename(words[0])),
     GIVEN_JUPYTER_PYTHON: binDirectory === null ? '' : join(binDirectory, 'python3'),
     GIVEN_START_KERNEL: START_KERNEL,
-    GIVEN_NOTEBOOK_PARAMETERS: NOTEBOOK_PARAMETERS,
+    GIVEN_PARAMETERS: PARAMETERS,
     GIVEN_R_KERNEL: JSON.stringify(R_KERNEL),
   })
 }

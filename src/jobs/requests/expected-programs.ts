@@ -10,17 +10,13 @@ import type { RunAs, Versions } from '../../environments/versions.ts'
 import { tryJson } from '../../system/fallbacks.ts'
 import { programText, withValues } from '../../system/program-text.ts'
 import { warningsIn } from '../output/job-warnings.ts'
-import type { JobKind, JobRequest } from '../workbench-job.ts'
+import type { JobRequest } from '../workbench-job.ts'
 
 const SCRIPT = programText(new URL('../scripts/print-environment.sh', import.meta.url))
 const PRINT_MISSING_KERNEL = programText(
   new URL('../scripts/print-missing-kernel.py', import.meta.url),
 )
-/** The programs that print the parameters of a document. */
-const PRINT_PARAMETERS: Partial<Record<JobKind, string>> = {
-  notebook: programText(new URL('../scripts/notebook-parameters.py', import.meta.url)),
-  report: programText(new URL('../scripts/python-parameters.py', import.meta.url)),
-}
+const PRINT_PARAMETERS = programText(new URL('../scripts/parameters.py', import.meta.url))
 export const PROGRAM_MARK = 'atelier-program '
 
 /** A kernel that a notebook names and the server lacks. */
@@ -69,7 +65,8 @@ export async function expectedPrograms(
   if (script === null || cluster !== null || options?.image != null)
     return { items: [], warnings: [] }
   const versions = await deps.versions.choose(user, 'vscode', request)
-  const output = await readAccountEnvironment(deps, user, request, versions, PRINT_PARAMETERS[kind])
+  const printParameters = kind === 'notebook' || kind === 'report' ? PRINT_PARAMETERS : ''
+  const output = await readAccountEnvironment(deps, user, request, versions, printParameters)
   const items = parseUsedPrograms(output, PROGRAM_MARK).filter(
     ({ language }) => (kind !== 'r' && kind !== 'python') || kind === language,
   )

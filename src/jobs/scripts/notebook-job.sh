@@ -35,7 +35,7 @@ export ATELIER_START_KERNEL="$GIVEN_START_KERNEL" ATELIER_R_KERNEL="$GIVEN_R_KER
 export ATELIER_KERNELS="$jupyter_build/environments"
 export ATELIER_KERNEL="$GIVEN_KERNEL" ATELIER_KERNEL_NAMED="$is_named"
 if [ $# -gt 1 ]; then
-  ATELIER_PARAMETERS=$(shift && "$python" -I -X utf8 -c "$GIVEN_NOTEBOOK_PARAMETERS" "$text" "$@") || exit
+  ATELIER_PARAMETERS=$(shift && "$python" -I -X utf8 -c "$GIVEN_PARAMETERS" notebook "$text" "$@") || exit
   export ATELIER_PARAMETERS
 fi
 prepare_results_folder "$1"

@@ -27,7 +27,7 @@ if [ -f "$notebook" ] && [ -z "$is_named" ]; then
   "$jupyter_build/venv/bin/python3" -I -c "$GIVEN_PRINT_MISSING_KERNEL" "$notebook" 2>/dev/null
 fi
 if [ -n "$GIVEN_PRINT_PARAMETERS" ]; then
-  "$jupyter_build/venv/bin/python3" -I -X utf8 -c "$GIVEN_PRINT_PARAMETERS" "$GIVEN_FILE" 2>/dev/null
+  "$jupyter_build/venv/bin/python3" -I -X utf8 -c "$GIVEN_PRINT_PARAMETERS" "$GIVEN_KIND" "$GIVEN_FILE" 2>/dev/null
 fi
 
 find_r_program

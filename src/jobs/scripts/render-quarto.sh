@@ -16,7 +16,7 @@ render_quarto() {
     run Rscript "$scratch/render.R" "$document" "$scratch/params.yml" "$@" 8<&-
     set -- --execute-params "$scratch/params.yml"
   elif [ "$engine" = jupyter ] && has_python_cells && command -v python3 >/dev/null; then
-    python3 -I -c "$GIVEN_PYTHON_PARAMETERS" "$document" "$@" >"$scratch/params.yml"
+    python3 -I -c "$GIVEN_PARAMETERS" report "$document" "$@" >"$scratch/params.yml"
     set -- --execute-params "$scratch/params.yml"
   else
     for parameter; do

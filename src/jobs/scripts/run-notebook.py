@@ -44,7 +44,7 @@ PYTHON_KERNEL = ["-Xfrozen_modules=off", "-c", START, "-f", "{connection_file}"]
 R_KERNEL = json.loads(os.environ.pop("ATELIER_R_KERNEL", "[]"))
 # The kernel that the user has chosen for the job.
 KERNEL = os.environ.pop("ATELIER_KERNEL", None)
-# The cell that notebook-parameters.py has printed.
+# The cell that parameters.py has printed.
 PARAMETERS = json.loads(os.environ.pop("ATELIER_PARAMETERS", "null"))
 # The chosen versions, for all notebooks in their language.
 PYTHON = os.environ.pop("ATELIER_KERNEL_PYTHON", None)

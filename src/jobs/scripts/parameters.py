@@ -1,7 +1,8 @@
-"""Prints as JSON the cell that sets the parameters of a notebook, each with the type of its default.
+"""Gives the parameters of a notebook or report the types of their defaults. No code of the document runs.
 
-The arguments are the notebook, and the parameters as NAME=VALUE. No code of the notebook runs, and values stay data.
-Without parameters, it prints the name and default of each one for expected-programs.ts.
+The arguments are `notebook` or `report`, the document, and the parameters as NAME=VALUE. For a notebook, it prints a new
+cell as JSON. For a Quarto document with Python, it prints YAML. Without parameters, it prints the name and default of
+each one for expected-programs.ts. That works for any report, and needs PyYAML.
 """
 
 from __future__ import annotations
@@ -12,9 +13,13 @@ import json
 import math
 import re
 import sys
+from pathlib import Path
 from typing import NamedTuple, NoReturn
 
 MAGIC = re.compile(r"^[%!].*", re.MULTILINE)
+QUARTO_CELL = re.compile(r"^[ \t]*```+ *\{python[^}]*\}[^\n]*\n(.*?)^[ \t]*```", re.MULTILINE | re.DOTALL)
+QUARTO_TAG = re.compile(r"^[ \t]*# ?\|[ \t]*(tags:.*|-[ \"']*)\bparameters\b", re.MULTILINE)
+FRONT_MATTER = re.compile(r"^---[ \t]*\n(.*?)^(?:---|\.\.\.)[ \t]*$", re.MULTILINE | re.DOTALL)
 R_ASSIGNMENT = re.compile(r"^([A-Za-z.][\w.]*) *(?:<-|=) *(.*)", re.MULTILINE)
 TRUE = ("true", "t", "yes", "y", "on", "1")
 FALSE = ("false", "f", "no", "n", "off", "0")
@@ -47,6 +52,10 @@ def fail(sentence: str) -> NoReturn:
     sys.exit(126)
 
 
+def warn(sentence: str) -> None:
+    print(f"atelier: Warning: {sentence}", file=sys.stderr)
+
+
 def literal(source: str | ast.expr | None) -> object:
     """Returns the value of a Python literal, and COMPUTED for anything else."""
     try:
@@ -56,20 +65,23 @@ def literal(source: str | ast.expr | None) -> object:
 
 
 def python_defaults(cell: str) -> dict[str, Default]:
-    try:
-        nodes = list(ast.walk(ast.parse(MAGIC.sub("", cell))))
-    except SyntaxError as error:
-        fail(f'The cell with the tag "parameters" is not valid Python: {error}')
+    """Returns the variables that a cell sets. Raises a SyntaxError."""
+    code = MAGIC.sub("", cell)
+
+    def source_of(node: ast.expr | None) -> str:
+        return (node and ast.get_source_segment(code, node)) or ""
+
+    nodes = list(ast.walk(ast.parse(code)))
     names = [node.id for node in nodes if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)]
     defaults = dict.fromkeys(names, Default(COMPUTED))
     for node in nodes:
         if isinstance(node, ast.Assign):
-            default = Default(literal(node.value), ast.unparse(node.value))
+            default = Default(literal(node.value), source_of(node.value))
             defaults.update({target.id: default for target in node.targets if isinstance(target, ast.Name)})
         elif isinstance(node, ast.AnnAssign) and isinstance(node.target, ast.Name):
-            words = re.findall(r"\w+", ast.unparse(node.annotation).lower())
+            words = re.findall(r"\w+", source_of(node.annotation).lower())
             typical = (ANNOTATIONS[word] for word in words if word in ANNOTATIONS)
-            source = ast.unparse(node.value) if node.value else ""
+            source = source_of(node.value)
             is_optional = source == "None" or "none" in words or "optional" in words
             defaults[node.target.id] = Default(next(typical, literal(node.value)), source, is_optional)
     return defaults
@@ -147,11 +159,36 @@ def as_r(value: object, has_integers: bool = False) -> str:
     return json.dumps(str(value), ensure_ascii=False)
 
 
-def read(path: str) -> tuple[str, list[str]]:
+def as_yaml(name: str, text: str, default: Default) -> str:
+    """Returns a value for Quarto, whose own spellings stay valid. Raises a ValueError that says what would fit."""
+    example, _, is_optional = default
+    if isinstance(example, str) and text.startswith(('"', "'", "[")):
+        return text
+    if not isinstance(example, str) and text in ("None", "null", "~"):
+        return "null"
+    if isinstance(example, (str, int, float)):
+        value = typed(text if isinstance(example, str) else text.replace(".inf", "inf"), example, is_optional)
+        if isinstance(value, float):
+            return re.sub("inf|nan", r".\g<0>", f"{value:.17e}")
+        return json.dumps(value, ensure_ascii=False)
+    if re.search(r"(^|[\[,] *)0\d+ *($|[\],])", text):
+        warn(f'The parameter {name} loses its leading zeros. For a text, put quotes into the value, such as "007".')
+    is_bare_list = isinstance(example, (list, tuple)) and not text.startswith("[")
+    return f"[{text}]" if is_bare_list else text
+
+
+def refuse_value(name: str, text: str, right: ValueError) -> NoReturn:
+    fail(f"The parameter {name} must be {right}, but it is '{text}'.")
+
+
+def print_declared(sources: dict[str, str]) -> None:
+    print("atelier-parameters", json.dumps([{"name": name, "default": text} for name, text in sources.items()]))
+
+
+def read_notebook(path: Path) -> tuple[str, list[str]]:
     """Returns the language of a notebook, and its cells with the tag `parameters`."""
     try:
-        with open(path, encoding="utf-8-sig") as file:
-            notebook = json.load(file)
+        notebook = json.loads(path.read_text("utf-8-sig"))
         about = notebook["metadata"]
         language = about.get("kernelspec", {}).get("language") or about.get("language_info", {}).get("name")
         cells = [cell for cell in notebook["cells"] if "parameters" in cell["metadata"].get("tags", [])]
@@ -160,37 +197,91 @@ def read(path: str) -> tuple[str, list[str]]:
         fail(f"The file is not a valid notebook: {error}")
 
 
-def main(path: str, *given: str) -> None:
-    language, cells = read(path)
+def print_for_notebook(path: Path, given: dict[str, str]) -> None:
+    language, cells = read_notebook(path)
     if not given and not cells:
-        print("atelier-parameters []")
+        print_declared({})
         return
     if language not in ("python", "r"):
         fail(f"Only notebooks in Python and R take parameters, and this one is in {language}.")
     if len(cells) != 1:
         fail(f'The notebook needs one cell with the tag "parameters" for the defaults, but it has {len(cells)}.')
-    defaults = (r_defaults if language == "r" else python_defaults)(cells[0])
+    try:
+        defaults = (r_defaults if language == "r" else python_defaults)(cells[0])
+    except SyntaxError as error:
+        fail(f'The cell with the tag "parameters" is not valid Python: {error}')
     if not given:
-        print(
-            "atelier-parameters",
-            json.dumps([{"name": name, "default": default.source} for name, default in defaults.items()]),
-        )
+        print_declared({name: default.source for name, default in defaults.items()})
         return
     lines = ["# Parameters"]
-    for name, text in dict(each.split("=", 1) for each in given).items():
+    for name, text in given.items():
         if name not in defaults:
             fail(f"The notebook has no parameter {name}. It has: {', '.join(defaults) or 'none'}")
         example, _, is_optional = defaults[name]
         try:
             value = typed(text, example, is_optional)
         except ValueError as right:
-            fail(f"The parameter {name} must be {right}, but it is '{text}'.")
+            refuse_value(name, text, right)
         if isinstance(value, str) and (example is COMPUTED or isinstance(literal(text), list)):
             why = "is computed" if example is COMPUTED else "is a text"
-            print(f"atelier: Warning: The parameter {name} is one text, because its default {why}.", file=sys.stderr)
+            warn(f"The parameter {name} is one text, because its default {why}.")
         has_integers = type(example) is int or example == [0]
         lines.append(f"{name} = {as_r(value, has_integers) if language == 'r' else as_python(value)}")
     print(json.dumps("\n".join(lines) + "\n"))
+
+
+def params_in(header: str) -> dict[str, str]:
+    """Returns the `params` of a text in YAML, with their defaults as texts."""
+    import yaml
+
+    def describe(default: object) -> str:
+        if isinstance(default, dict) and "value" in default:
+            return describe(dict(default)["value"])
+        return default if isinstance(default, str) else json.dumps(default, ensure_ascii=False)
+
+    params = (yaml.load(header, yaml.BaseLoader) or {}).get("params") or {}
+    return {name: describe(default) for name, default in params.items()}
+
+
+def print_report_parameters(path: Path, document: str, defaults: dict[str, Default]) -> None:
+    """Prints nothing for a Quarto document without parameters, because Quarto passes on any name."""
+    is_quarto = path.suffix.lower() == ".qmd"
+    settings = [
+        folder / name for folder in reversed(path.parents) for name in ("_quarto.yml", "_quarto.yaml", "_metadata.yml")
+    ]
+    headers = [file.read_text("utf-8-sig") for file in settings if is_quarto and file.is_file()]
+    declared = {
+        name: text
+        for header in headers + FRONT_MATTER.findall(document)[:1]
+        for name, text in params_in(header).items()
+    }
+    if is_quarto:
+        declared.update({name: default.source for name, default in defaults.items()})
+    if declared or not is_quarto:
+        print_declared(declared)
+
+
+def print_for_report(path: Path, given: dict[str, str]) -> None:
+    document = path.read_text("utf-8-sig", errors="replace")
+    try:
+        defaults = python_defaults(next(filter(QUARTO_TAG.search, QUARTO_CELL.findall(document)), ""))
+    except SyntaxError:
+        defaults = {}
+    if not given:
+        print_report_parameters(path, document, defaults)
+    for name, text in given.items():
+        if name not in defaults:
+            known = ", ".join(defaults) or 'none in a cell with the tag "parameters"'
+            warn(f"The document has no parameter {name}. It has: {known}")
+        try:
+            print(f'"{name}": {as_yaml(name, text, defaults.get(name, Default(None)))}')
+        except ValueError as right:
+            refuse_value(name, text, right)
+
+
+def main(kind: str, path: str, *given: str) -> None:
+    print_values = print_for_notebook if kind == "notebook" else print_for_report
+    print_values(Path(path), dict(each.split("=", 1) for each in given))
 
 
 main(*sys.argv[1:])
