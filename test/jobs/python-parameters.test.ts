@@ -4,9 +4,7 @@ import t, { type Test } from 'tap'
 import { warningsIn } from '../../src/jobs/output/job-warnings.ts'
 import { programText } from '../../src/system/program-text.ts'
 
-const PROGRAM = programText(
-  new URL(`file://${process.cwd()}/src/jobs/scripts/parameters.py`),
-)
+const PROGRAM = programText(new URL(`file://${process.cwd()}/src/jobs/scripts/parameters.py`))
 const cell = [
   '```{python}',
   '#| tags: [parameters]',

@@ -19,6 +19,8 @@ function scheduleIn(t: Test, files: Files) {
   let runs = 0
   const after = (outcome: string, name: string, unmailed = '') => {
     const values = {
+      GIVEN_OUTSIDE_SCRIPT: '',
+      GIVEN_HARMLESS_SCRIPT: '',
       GIVEN_SCHEDULE: 's',
       GIVEN_KEEP: '2',
       GIVEN_RUN: `${String(++runs).padStart(2, '0')}-job${runs}`,

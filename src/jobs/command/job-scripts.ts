@@ -6,6 +6,7 @@ import {
   rscriptOf,
 } from '../../environments/environment-values.ts'
 import type { Program } from '../../ides/ide.ts'
+import { HARMLESS_SCRIPT, OUTSIDE_SCRIPT } from '../../system/formats/outside-scripts.ts'
 import { programText, type ShellValues, withValues } from '../../system/program-text.ts'
 import { HEAD_BYTES } from '../batch/directives.ts'
 import type { BatchFiles, JobBatch } from '../batch/job-batch.ts'
@@ -120,6 +121,8 @@ function resultValues({
   return {
     GIVEN_RESULTS_FOLDER: results?.folder ?? '',
     GIVEN_AFTER_RESULTS: withValues(AFTER_RESULTS, {
+      GIVEN_OUTSIDE_SCRIPT: OUTSIDE_SCRIPT,
+      GIVEN_HARMLESS_SCRIPT: HARMLESS_SCRIPT,
       GIVEN_SCHEDULE: schedule,
       GIVEN_KEEP: schedule && String(results?.keep ?? ''),
       GIVEN_UNMAILED: unmailed.join(' '),

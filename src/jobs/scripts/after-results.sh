@@ -3,13 +3,11 @@
 # has failed or ended early.
 . ./messages.sh
 
-# Prints the hosts from which the page $1 loads scripts. Those for formulas draw no figure, and neither do jQuery and an
-# unused require.js, which many pages name. Altair and Bokeh list their addresses in scripts of their own.
+# Prints the hosts from which the page $1 loads scripts that may draw figures. Many pages name require.js without using it.
 print_script_hosts() {
-  harmless='mathjax|katex|polyfill|jquery'
+  harmless=$GIVEN_HARMLESS_SCRIPT
   grep -aq '^[[:space:]]*require(\[' -- "$1" || harmless="$harmless|require"
-  before="<script [^>]*src=|^[[:space:]]*import (\{[^}]*\} from )?|^[[:space:]]*('plotly': \[|\"vega\": )|js_urls = \["
-  grep -aoE "($before)[\"'](https?:)?//[^\"']+" -- "$1" |
+  grep -aoE "$GIVEN_OUTSIDE_SCRIPT" -- "$1" |
     sed 's#^.*["'\'']\(https*:\)*//##' | grep -viE "$harmless" | sed 's#/.*##' | sort -u | paste -sd ' ' -
 }
 

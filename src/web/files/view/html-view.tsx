@@ -1,13 +1,9 @@
 import { Button } from '@mantine/core'
 import { useEffect, useMemo, useRef, useState, type ReactNode } from 'react'
+import { isIncomplete } from './is-incomplete.ts'
 import { Notes } from './notes.tsx'
 import styles from './view.module.css'
 
-/** A picture, frame or script that is not inside the page. Formulas stay readable without their scripts. */
-const OUTSIDE =
-  /<(?:img|iframe|script)\s[^<>]{0,500}?\bsrc=["'](?!data:|[^"']{0,300}(?:mathjax|polyfill|require|jquery))[\w./][^"'\s+]{0,500}["']/i
-/** How Altair, Bokeh and modules load scripts. after-results.sh warns of the same. */
-const LOADS = /(?:"vega": |js_urls = \[|import \{[^}]{0,200}\} from )["']https?:/
 const INCOMPLETE =
   'Pictures and scripts from other files or hosts are not shown here. The author can put them into the page, in Quarto with “embed-resources: true”.'
 
@@ -15,7 +11,7 @@ const INCOMPLETE =
 export function HtmlView({ text, name }: { text: string; name: string }): ReactNode {
   const frame = useRef<HTMLIFrameElement>(null)
   const [hasLeft, setHasLeft] = useState(false)
-  const isIncomplete = useMemo(() => OUTSIDE.test(text) || LOADS.test(text), [text])
+  const notes = useMemo(() => (isIncomplete(text) ? [INCOMPLETE] : []), [text])
   useEffect(() => {
     const onMessage = ({ source }: MessageEvent): void => {
       if (source === frame.current?.contentWindow) setHasLeft(true)
@@ -35,7 +31,7 @@ export function HtmlView({ text, name }: { text: string; name: string }): ReactN
   }
   return (
     <>
-      <Notes notes={isIncomplete ? [INCOMPLETE] : []} />
+      <Notes notes={notes} />
       <iframe
         key={text}
         ref={frame}
