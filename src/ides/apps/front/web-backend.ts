@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { Agent, type IncomingMessage, request as send, type ServerResponse } from 'node:http'
 import { pipeline } from 'node:stream'
 import { callbackify } from 'node:util'
+import { awaitReply, relayReply } from '../../runtime/relay.ts'
 import type { AppAddress } from './app-address.ts'
 import type { Backend } from './backend.ts'
 import type { FrontSettings } from './protocol.ts'
@@ -52,17 +53,9 @@ export function webBackend({ settings, address, secret, onRefusal }: WebDeps): B
     // The first page of an app may take longer than the node waits, so the node's next question shares the request.
     isReady: () => (asking ??= askWhetherReady().finally(() => (asking = undefined))),
     respond(request, response) {
-      const sent = ask(request)
-      sent.on('error', () => fail(response))
-      sent.on('response', (answer) => {
-        const { connection: _, ...headers } = answer.headers
-        response.writeHead(answer.statusCode ?? 502, headers)
-        // An event stream may stay silent after its headers.
-        if (headers['content-length'] === undefined) response.flushHeaders()
-        pipeline(answer, response, () => {})
-      })
-      response.once('close', () => response.writableFinished || sent.destroy())
-      request.pipe(sent)
+      awaitReply(request.pipe(ask(request)), response)
+        .then((reply) => relayReply(reply, response))
+        .catch(() => fail(response))
     },
     upgrade(request, socket, head) {
       const sent = ask(request).end()

@@ -64,6 +64,7 @@ class UnsavedVersions:
                     os.renames(file, moved)
 
 
+# The server decides with this whether a version holds work, so moved cells count here, unlike in the summaries of compare.ts.
 # Returns the cells that differ in their code or output. Empty cells at the end do not count, because running the last cell adds one.
 def differences(saved: list[dict], unsaved: list[dict]) -> list[dict]:
     old, new = ([(cell["cell_type"], cell["source"]) for cell in cells] for cells in (saved, unsaved))

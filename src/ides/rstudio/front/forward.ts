@@ -1,4 +1,3 @@
-import { once } from 'node:events'
 import {
   type IncomingMessage,
   type OutgoingHttpHeaders,
@@ -10,6 +9,7 @@ import { homedir } from 'node:os'
 import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import { connectToSocket } from '../../../system/full-backlog.ts'
+import { awaitReply, relayReply } from '../../runtime/relay.ts'
 import type { Call, Reply, Watcher } from './calls.ts'
 import { requestWholeText, checkSave } from './checked-save.ts'
 import { adaptEvents } from './events.ts'
@@ -83,8 +83,7 @@ export async function forward(
     await pipeline(answer, response.writeHead(status, headers), { end: false })
     return void response.end(frameScript())
   }
-  if (adapt === undefined || !isReadable)
-    return pipeline(answer, response.writeHead(status, received))
+  if (adapt === undefined || !isReadable) return relayReply(answer, response)
   const body = adapt(await text(answer))
   // R announces its save, and RStudio would then block the page with a progress message that never ends.
   if (to.stop.aborted) return respondWithRetry(response)
@@ -93,7 +92,7 @@ export async function forward(
 }
 
 /** Sends a request, and returns the response. `isRead` asks for one without compression. */
-async function exchange(
+function exchange(
   request: IncomingMessage,
   response: ServerResponse,
   to: Target,
@@ -108,13 +107,9 @@ async function exchange(
   }
   const { method } = request
   const sent = send({ createConnection: () => to.socket, method, path, headers })
-  // Errors after the response has begun also end the response.
-  sent.on('error', () => {})
-  response.once('close', () => sent.destroy())
   if (to.body === undefined) request.pipe(sent)
   else sent.end(to.body)
-  const [answer] = (await once(sent, 'response')) as [IncomingMessage]
-  return answer
+  return awaitReply(sent, response)
 }
 
 /** Lets a watcher act before and after a call. R gets the call unless the watcher replies without sending it. */
