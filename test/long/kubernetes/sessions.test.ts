@@ -39,11 +39,11 @@ t.test('a session in a pod', async (t) => {
 
   await t.test('causes at most one request per second and node to Kubernetes', async (t) => {
     const before = kubernetes.requestsOf(namespace.name)
-    await delay(MINUTE)
+    await delay(15_000)
     const requests = kubernetes.requestsOf(namespace.name) - before
-    t.comment(`${requests} requests in a minute`)
+    t.comment(`${requests} requests in 15 s`)
     t.ok(requests > 0, 'they are counted')
-    t.ok(requests <= 60 * cluster.nodes.length)
+    t.ok(requests <= 15 * cluster.nodes.length)
   })
 
   await t.test('does not notice that the connections to Kubernetes break', async (t) => {

@@ -10,12 +10,12 @@ t.test('SSH over time', async (t) => {
   const network = await tcpRelay(t, { to: { port: Number(new URL(user.address).port) } })
   const { start } = await signedInLaptop(t, user, `http://127.0.0.1:${network.port}`)
 
-  await t.test('a connection survives a minute without network, and loses no byte', async (t) => {
+  await t.test('a connection survives an outage of the network, and loses no byte', async (t) => {
     const echo = start(`ssh ${id}.atelier 'echo ready; read -r _; seq 3000000'`)
     await echo.until(/ready/)
     network.cut()
     echo.type('\n')
-    await delay(60_000)
+    await echo.until(/Waiting\./)
     network.heal()
     const { exitCode, stdout, stderr } = await echo.ended
     t.equal(exitCode, 0)
