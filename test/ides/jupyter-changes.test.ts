@@ -94,13 +94,14 @@ const CALLED_DIFFERENTLY: Readonly<Record<string, readonly Edit[]>> = {
   'pages.add_user_extensions': [],
 }
 
-/** The changes that use only what every server extension uses. */
+/** The changes that use only what every server extension uses, or only add a method. */
 const INDEPENDENT = [
   'fast_start.postpone_collections',
   'shortcuts.skip_npm',
   'page_parts.serve_parts',
   'pages.explain_missing_puller',
   'colleagues.answer_pages',
+  'shared_folders.follow_links',
 ]
 
 const ALL = [...Object.keys(RENAMED), ...INDEPENDENT].toSorted()
