@@ -56,7 +56,8 @@ export function environmentValues({
     GIVEN_R_MODULES: shellWords(rPaths?.modules ?? []),
     GIVEN_RSERVER: rserver ?? '',
     GIVEN_R_VERSION: r?.version ?? '',
-    GIVEN_R_ENVIRONMENT: r?.source === 'conda' || r?.source === 'pixi' ? join(r.program, '..') : '',
+    GIVEN_R_ENVIRONMENT:
+      r?.source === 'conda' || r?.source === 'pixi' ? join(r.program, '../..') : '',
     GIVEN_R_MODULE: moduleOf(r),
     GIVEN_R_COMMAND: r ? shellQuote(r.program) : '',
     GIVEN_RSCRIPT_COMMAND: r ? shellQuote(rscriptOf(r)) : '',

@@ -4,6 +4,7 @@ import t, { type Test } from 'tap'
 import { findReaderFiles } from '../../src/jobs/mail/reader-files.ts'
 import { jobRequest } from '../../src/jobs/requests/job-request.ts'
 import { withMovedPaths } from '../../src/jobs/schedules/moved-paths.ts'
+import { HARMLESS_SCRIPT, OUTSIDE_SCRIPT } from '../../src/system/formats/outside-scripts.ts'
 import { programText, withValues } from '../../src/system/program-text.ts'
 import { parameterProblem } from '../../src/web/jobs/new/parameter-problem.ts'
 import { parameterNotebook } from '../fixtures/jobs/parameter-notebook.ts'
@@ -19,8 +20,8 @@ function scheduleIn(t: Test, files: Files) {
   let runs = 0
   const after = (outcome: string, name: string, unmailed = '') => {
     const values = {
-      GIVEN_OUTSIDE_SCRIPT: '',
-      GIVEN_HARMLESS_SCRIPT: '',
+      GIVEN_OUTSIDE_SCRIPT: OUTSIDE_SCRIPT,
+      GIVEN_HARMLESS_SCRIPT: HARMLESS_SCRIPT,
       GIVEN_SCHEDULE: 's',
       GIVEN_KEEP: '2',
       GIVEN_RUN: `${String(++runs).padStart(2, '0')}-job${runs}`,
