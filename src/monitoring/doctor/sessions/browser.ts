@@ -2,6 +2,7 @@ import { request as httpRequest, type ClientRequest, type IncomingMessage } from
 import { request as httpsRequest } from 'node:https'
 import type { Duplex } from 'node:stream'
 import { text } from 'node:stream/consumers'
+import { HOST_PREFIX } from '../../../auth/credentials.ts'
 import { trustedCertificates } from '../../../system/trusted-certificates.ts'
 
 /** How long a response may take, in ms. */
@@ -25,7 +26,10 @@ export class Browser {
 
   /** Returns the same browser for another address of the same cluster. */
   at(address: string): Browser {
-    return new Browser({ address, cookie: this.#cookie })
+    // With a domain for apps, nodes accept over TLS only the name that the cookie gets there.
+    const prefix = address.startsWith('https:') ? HOST_PREFIX : ''
+    const cookie = this.#cookie && prefix + this.#cookie.replace(HOST_PREFIX, '')
+    return new Browser({ address, cookie })
   }
 
   /** Sends a request, with an object as JSON body. Does not follow redirects. */
