@@ -11,7 +11,8 @@ fail() {
 
 [ -d "$homes" ] || fail "The directory $homes does not exist. Create or mount it, or change accounts.homes."
 [ -e "$2" ] || fail "The home directories are not mounted: $2 is missing."
-if [ "$3" = list ]; then exec find "$homes/" -ignore_readdir_race -mindepth 1 -maxdepth 1 -printf '%U %f\0'; fi
+# Leaves out drafts, because find fails on an entry that is renamed before it has read the owner.
+if [ "$3" = list ]; then exec find "$homes/" -ignore_readdir_race -mindepth 1 -maxdepth 1 ! -name '.new-*' -printf '%U %f\0'; fi
 
 home=$homes/$4
 uid=$5
