@@ -4,6 +4,9 @@ import { NOTABLE_CLOCK_DIFFERENCE_MS } from './cluster-node.ts'
 /** How long a node may take from its registration to its first gossip, in ms. */
 const START_MS = 15_000
 
+/** Allows for the age of a list, and for the clock of its reader. */
+const LEASE_SLACK_MS = 60_000
+
 /** The state that pages and commands show for a node. */
 export type ShownState =
   | 'ready'
@@ -57,7 +60,7 @@ export function summarizeNode(node: NodeFacts, times: Times): NodeSummary {
       node.state === 'alive' ? 'Its server can be switched off.' : 'The cluster forgets it soon.'
     return { state: 'retired', reason: `It takes no work. ${next}` }
   }
-  const trouble = absence(node, times) ?? impairment(node)
+  const trouble = absence(node, times) ?? lostDatabase(node, times) ?? impairment(node)
   if (trouble === undefined) {
     return node.draining
       ? { state: 'draining', reason: drainReason(node, times) }
@@ -94,6 +97,13 @@ function absence(node: NodeFacts, { now, format }: Times): NodeSummary | undefin
     ? ` Not switched off: ${node.fenceProblem.replace(/\.?$/, '.')}`
     : ifSessions('Its sessions come back with it, unless they were started again elsewhere.')
   return { state: 'unreachable', reason: `Lost since ${format(lostAt)}.${next}` }
+}
+
+/** Gossip finds a node alive although it cannot renew its lease. */
+function lostDatabase(node: NodeFacts, { now, format }: Times): NodeSummary | undefined {
+  if (node.lostAt === null && now - Date.parse(node.leaseUntil) < LEASE_SLACK_MS) return undefined
+  const reason = `It answers, but has not reached the database since ${format(node.seenAt)}. It gets no new work.`
+  return { state: 'unhealthy', reason }
 }
 
 function impairment({ health, unreachable, clockAheadMs }: NodeFacts): NodeSummary | undefined {

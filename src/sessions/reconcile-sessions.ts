@@ -12,6 +12,7 @@ import { runFinder, type SessionRuns } from './session-runs.ts'
 import { SessionOrphans, type SessionOrphansDeps } from './take-back/session-orphans.ts'
 import type { SessionChanges, SessionStore } from './session-store.ts'
 import { isSaving, type Save, savingSentence, withReport } from './workspace-saves.ts'
+import { MissingAccount } from '../system/accounts/missing-account.ts'
 import type { HintedTask, Task } from '../system/task.ts'
 import { willResume } from './maintenance-stops.ts'
 import { afterServerFailure } from './server-failures.ts'
@@ -266,9 +267,12 @@ export class ReconcileSessions implements Task {
     await this.#refused(session, error).catch(() => undefined)
   }
 
-  async #refused(session: Session, { code, message: reason }: AtelierError): Promise<void> {
+  async #refused(session: Session, error: AtelierError): Promise<void> {
+    const { code, message: reason } = error
     // Atelier finds a user's versions in the user's own shell.
-    const failure = { reason, reasonCode: null, ranUserCode: code === 'VERSION_UNUSABLE' }
+    const ranUserCode = code === 'VERSION_UNUSABLE'
+    const lacksAccount = error instanceof MissingAccount
+    const failure = { reason, reasonCode: null, ranUserCode, lacksAccount }
     if (await this.#deps.starts?.retry(session, failure)) return
     await this.#write(session, { state: 'Failed', reason: withFirstTry(session, reason) })
   }

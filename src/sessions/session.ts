@@ -47,6 +47,8 @@ export interface StartFailure {
   readonly reasonCode: ReasonCode | null
   /** False if it failed before the startup files of its user's shell ran. */
   readonly ranUserCode: boolean
+  /** True if its user has no account on the node. */
+  readonly lacksAccount?: boolean
 }
 
 /** A run that has failed to start, and its node. */

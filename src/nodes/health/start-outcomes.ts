@@ -52,7 +52,7 @@ export class StartOutcomes {
   async succeeded({ id, user, node, failedStart }: Session): Promise<void> {
     const { nodeStore, log } = this.#deps
     await nodeStore.clearFailedRuns(node)
-    if (failedStart === undefined) return
+    if (failedStart === undefined || failedStart.lacksAccount) return
     const { epoch, ranUserCode } = failedStart
     const run = { id: runKey({ id, epoch }), user, ranUserCode }
     if (await nodeStore.noteFailedRun(failedStart.node, run)) {

@@ -1,7 +1,16 @@
 import { z } from 'zod'
 import { findAccount } from '../../../system/accounts/accounts.ts'
-import { failed, ok, skipped, type Check } from '../check.ts'
+import { failed, ok, skipped, warning, type Check } from '../check.ts'
 import type { DoctorPeers } from './doctor-peers.ts'
+
+const FIX =
+  'Give accounts the same uid on all nodes, ideally with a shared name service (LDAP, SSSD).'
+
+/** Each user costs a request to each node. The check "accounts" covers those that Atelier creates. */
+const RECENT_USERS = `
+  select user_name as name from atelier.users
+  where uid > 0 and locked_at is null and not exists (select from atelier.assignments where user_name = users.user_name)
+  order by signed_in_at desc nulls last limit 20`
 
 const accountBody = z.object({ account: z.object({ uid: z.int() }).nullable() })
 
@@ -13,7 +22,7 @@ export const accounts: Check = {
   name: 'peers-accounts',
   area: 'cluster',
   looksAt: 'whether accounts have the same uid on all nodes',
-  async run({ peers, user, config }) {
+  async run({ peers, user, config, database }) {
     const asked = await peers()
     // Job output on shared storage belongs to the nodes' account.
     const names = [user, config.jobs.shared ? config.node.user : undefined].filter(
@@ -23,11 +32,14 @@ export const accounts: Check = {
     for (const name of names) {
       const difference = await differenceOf(asked, name)
       if (difference === undefined) continue
-      return failed(
-        `${name} ${difference}.`,
-        'Give accounts the same uid on all nodes, ideally with a shared name service (LDAP, SSSD).',
-      )
+      return failed(`${name} ${difference}.`, FIX)
     }
+    const differences = []
+    for (const { name } of await (await database()).query<{ name: string }>(RECENT_USERS)) {
+      const difference = await differenceOf(asked, name)
+      if (difference !== undefined) differences.push(`${name} ${difference}.`)
+    }
+    if (differences.length > 0) return warning(differences.join(' '), FIX)
     return ok(`${names.join(' and ')}: the same uid on all ${asked.covered}.`)
   },
 }

@@ -22,6 +22,7 @@ import { Helpers } from '../../../sessions/helper/helpers.ts'
 import { homeCluster } from '../../../sessions/helper/home-cluster.ts'
 import { runAsBy, type ScriptKind } from '../../../sessions/run-as.ts'
 import { type Account, findAccount } from '../../../system/accounts/accounts.ts'
+import { MissingAccount } from '../../../system/accounts/missing-account.ts'
 import type { Task } from '../../../system/task.ts'
 import type { OpenedNode } from '../../joined-cluster.ts'
 import type { WorkSubject } from '../work/work.ts'
@@ -125,5 +126,5 @@ export async function homeOf(user: string): Promise<string> {
 async function accountOf(user: string): Promise<Account> {
   const account = await findAccount(user)
   if (account !== undefined) return account
-  throw new AtelierError('BAD_REQUEST', `There is no account ${user} on this server.`)
+  throw new MissingAccount(user)
 }
