@@ -7,7 +7,7 @@ import pg from 'pg'
 export async function needsTls(error: unknown, config: pg.ClientConfig): Promise<boolean> {
   if (!isHostRefused(error)) return false
   const { host, port, user, database, ssl } = new pg.Client(config)
-  if (ssl) return false
+  if (ssl || config.stream !== undefined) return false
   const askedForPassword = new Error('the server asks for the password')
   // The attempt accepts any certificate, so it must send neither the password nor a statement.
   const client = new pg.Client({

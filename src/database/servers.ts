@@ -4,6 +4,7 @@ import { parseDatabaseUrl } from '../config/database-url.ts'
 import { systemCode } from '../errors.ts'
 import { systemBundle } from '../system/trusted-certificates.ts'
 import type { LocalConnection } from './embedded/await-server.ts'
+import { preferTls } from './prefer-tls.ts'
 import { withSystemTrust } from './system-trust.ts'
 import { parameterProblems } from './url-parameters.ts'
 
@@ -49,7 +50,10 @@ export function parseServers(
   const [database = ''] = [first, ...others].map(databaseOf)
   const problems = parameterProblems(parameters, database)
   if (problems.length > 0) throw new ConfigError(problems)
-  const trusting = ({ name, config }: Server) => ({ name, config: withSystemTrust(config) })
+  const trusting = ({ name, config }: Server) => ({
+    name,
+    config: preferTls(withSystemTrust(config)),
+  })
   return [trusting(first), ...others.map(trusting)]
 }
 

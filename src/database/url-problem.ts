@@ -34,7 +34,7 @@ export async function urlProblem(
     return 'database.url: the URL asks for TLS, but the database does not offer it. Set ssl = on in postgresql.conf, or remove sslmode from the URL. Unlike psql, Atelier needs TLS also with sslmode=prefer'
   }
   if (await needsTls(cause, config)) {
-    return 'database.url: the database accepts only TLS from this server, and the URL does not ask for it. Add sslmode=verify-full to the URL. Unlike psql, Atelier does not try TLS without sslmode'
+    return 'database.url: the database accepts only TLS from this server, and the URL turns it off. Set sslmode=verify-full in the URL'
   }
   if (message === 'SSL required') {
     return 'database.url: the connection pooler accepts only TLS. Add sslmode=verify-full to the URL'
