@@ -9,7 +9,7 @@ export interface InheritedSocket {
 }
 
 /**
- * The inherited sockets by purpose. For the last two, the socket unit sets FileDescriptorName= to
+ * The inherited sockets by purpose. For all but the first, the socket unit sets FileDescriptorName= to
  * the same name.
  */
 export interface InheritedSockets {
@@ -17,6 +17,7 @@ export interface InheritedSockets {
   readonly main?: InheritedSocket
   readonly redirect?: InheritedSocket
   readonly metrics?: InheritedSocket
+  readonly peer?: InheritedSocket
 }
 
 /**
@@ -74,7 +75,7 @@ export function missingKeys(
 }
 
 function purposeOf(name: string | undefined): keyof InheritedSockets {
-  return name === 'redirect' || name === 'metrics' ? name : 'main'
+  return name === 'redirect' || name === 'metrics' || name === 'peer' ? name : 'main'
 }
 
 function twice(purpose: keyof InheritedSockets, names: readonly string[]): string {

@@ -51,10 +51,11 @@ export interface NodeOptions extends NodeProcess {
    * descriptor.
    */
   readonly listener?: Promise<object>
-  /** Inherited sockets for the redirect and metrics servers. */
+  /** Inherited sockets for the redirect, the metrics and other nodes. */
   readonly sockets: {
     readonly redirect: InheritedSocket | undefined
     readonly metrics: InheritedSocket | undefined
+    readonly peer?: InheritedSocket | undefined
   }
   /** Responds on the inherited sockets until the node listens. */
   readonly unavailable: Pick<UnavailableServer, 'open' | 'close'>

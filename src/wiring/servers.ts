@@ -118,7 +118,7 @@ export class NodeServers {
    */
   async listen(
     inherited: Promise<object> | undefined,
-    { redirect }: { readonly redirect?: InheritedSocket | undefined },
+    { redirect, peer }: Readonly<Partial<Record<'redirect' | 'peer', InheritedSocket | undefined>>>,
   ): Promise<number> {
     const { host, port, redirect_port: redirectPort } = this.#live.config.server
     const address = inherited
@@ -135,7 +135,8 @@ export class NodeServers {
     else if (this.#redirect) {
       await listen(this.#redirect, host, redirectPort ?? 0, 'server.redirect_port')
     }
-    if (this.#peer) await listen(this.#peer.server, host, this.#peer.port, 'peer.port')
+    if (this.#peer && peer) await listenOnHandle(this.#peer.server, peer)
+    else if (this.#peer) await listen(this.#peer.server, host, this.#peer.port, 'peer.port')
     this.certificate?.start()
     this.#bodies.start()
     return address.port

@@ -99,7 +99,7 @@ async function runOn(
       program: { node: context.execPath, script: lastingPath(context.script, live.config) },
       withSignInLink: isFirst,
       ...(listener && { listener }),
-      sockets: { metrics: inherited.metrics, redirect },
+      sockets: { metrics: inherited.metrics, peer: inherited.peer, redirect },
       onWait(what, limit) {
         systemd.notifyStatus(what, limit)
         tell({ type: 'waiting', what, isLimited: limit !== undefined })
