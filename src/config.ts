@@ -30,6 +30,8 @@ export function dataPaths(config: Config): {
   readonly launcherLedger: string
   readonly launcherSocket: string
   readonly launcherScratch: string
+  /** The directory with the node's copy of the locks of users. */
+  readonly lockedUsers: string
   readonly lock: string
   readonly log: string
   readonly postgres: string
@@ -46,6 +48,7 @@ export function dataPaths(config: Config): {
     launcherLedger: join(directory, 'launcher', 'accounts'),
     launcherSocket: join(directory, 'launcher', 'launcher.sock'),
     launcherScratch: join(directory, 'jobs'),
+    lockedUsers: join(directory, 'locked-users'),
     lock: join(directory, 'atelier.lock'),
     log: join(directory, 'log'),
     postgres: join(directory, 'postgres'),

@@ -68,7 +68,7 @@ export function makeNodeFiles(config: Config, account: Account): void {
   // A key file that the account owns needs no change.
   if (statSync(clusterKey).uid !== account.uid) shareKeyFile(clusterKey, account.gid)
   makeJobOutputDirectory(jobOutput, account)
-  makeAuditDirectory(config, account)
+  makeStateDirectories(config, account)
 }
 
 function firstFiles(config: Config): Pick<NodeFiles, 'node' | 'installation' | 'clusterKey'> {
@@ -168,14 +168,16 @@ export function makeJobOutputDirectory(path: string, account: Account | undefine
 }
 
 /**
- * Creates the directory for audit entries that wait for the database, for `account` if this process
- * switches to one. A node also serves without the directory, and logs that.
+ * Creates the directories for what the node keeps beside the database, for `account` if this process switches to one. A
+ * node also serves without them, and logs that.
  */
-export function makeAuditDirectory(config: Config, account: Account | undefined): void {
-  const { audit } = dataPaths(config)
+export function makeStateDirectories(config: Config, account: Account | undefined): void {
+  const { audit, lockedUsers } = dataPaths(config)
   try {
-    makeFolderSync(audit, 0o700)
-    if (account !== undefined) chownSync(audit, account.uid, account.gid)
+    for (const directory of [audit, lockedUsers]) {
+      makeFolderSync(directory, 0o700)
+      if (account !== undefined) chownSync(directory, account.uid, account.gid)
+    }
   } catch (error) {
     if (systemCode(error) === undefined) throw error
   }

@@ -91,6 +91,14 @@ export class KnownUsers extends HintedReader {
     )
   }
 
+  /** Stores those locks again that the database has lost. Call it after `readAll`. Throws DATABASE_UNAVAILABLE. */
+  async restoreLocks(users: readonly Pick<User, 'name' | 'lock'>[]): Promise<void> {
+    for (const user of users) {
+      const lock = lostLock(user, this.#users.get(user.name))
+      if (lock) this.apply([await this.#deps.lockAgain(user.name, lock)])
+    }
+  }
+
   /** After a failover, rows may have lower versions than the `known` ones, or be missing. */
   async #read(known: readonly User[], names?: readonly string[]): Promise<void> {
     const stored = new Map((await this.#deps.store.list(names)).map((user) => [user.name, user]))
@@ -114,7 +122,10 @@ export class KnownUsers extends HintedReader {
 }
 
 /** Returns the lock of `known` if the database neither has it nor has seen it lifted. */
-function lostLock(known: User | undefined, stored: User | undefined): UserLock | undefined {
+function lostLock(
+  known: Pick<User, 'lock'> | undefined,
+  stored: User | undefined,
+): UserLock | undefined {
   if (!known?.lock || stored?.lock) return undefined
   return stored?.endedLock !== undefined && stored.endedLock >= known.lock.at
     ? undefined

@@ -7,7 +7,7 @@ import {
 } from '../../gateway/inherited-socket.ts'
 import { type Config, dataPaths } from '../../config.ts'
 import { smallValues } from '../../config/warnings.ts'
-import { makeAuditDirectory, makeJobOutputDirectory } from '../../wiring/files.ts'
+import { makeStateDirectories, makeJobOutputDirectory } from '../../wiring/files.ts'
 import { UnavailableServer } from '../../wiring/unavailable-server.ts'
 import { leaveRoot } from '../../system/accounts/leave-root.ts'
 import { systemdNotifier } from '../../system/linux/notify-systemd.ts'
@@ -125,7 +125,7 @@ async function runOn(
 async function prepare({ account: { root }, script }: CliContext, config: Config): Promise<void> {
   const account = root ? await nodeAccount(config) : undefined
   makeJobOutputDirectory(dataPaths(config).jobOutput, account)
-  makeAuditDirectory(config, account)
+  makeStateDirectories(config, account)
   if (account === undefined) return
   leaveRoot(account, { files: programFiles(script), directory: config.data.directory })
 }

@@ -39,8 +39,10 @@ import { Terms } from '../../../auth/terms.ts'
 import { followMethod } from '../../../auth/users/follow-method.ts'
 import { LIST_CHANGES } from '../../../auth/users/former-home.ts'
 import { KnownUsers } from '../../../auth/users/known-users.ts'
+import { RememberLocks } from '../../../auth/users/remember-locks.ts'
 import { UserAccess } from '../../../auth/users/user-access.ts'
 import type { User } from '../../../auth/users/user.ts'
+import { dataPaths } from '../../../config.ts'
 import { usesProvider } from '../../../config/tables/auth-table.ts'
 import type { Tickets } from '../../../credentials/kerberos/tickets.ts'
 import { PostgresAcceptedTerms } from '../../../database/stores/auth/accepted-terms.ts'
@@ -127,6 +129,7 @@ export function wireSignIn(opened: OpenedNode, deps: SignInDeps) {
   const signInLinks = new SignInLinks({ database })
   const terms = new Terms({ live, store: new PostgresAcceptedTerms({ database }) })
   const queue = new SignInQueue()
+  const locks = new RememberLocks({ directory: dataPaths(config).lockedUsers, users, log })
   const wrongSecrets = new Tally(['sign-in', 'token'])
   const perMinute = () => live.config.api.sign_ins_per_minute
   const { failures, accountFailures } = signInFailures({ perMinute, clientOf, wrongSecrets, log })
@@ -146,7 +149,7 @@ export function wireSignIn(opened: OpenedNode, deps: SignInDeps) {
     terms,
     wrongSecrets,
     roles: identity.roles,
-    readUsers: identity.readUsers,
+    readUsers: () => identity.readUsers().then(() => locks.restore()),
     pageKeys: new PageKeys({ clusterKey, signOuts, lifetimes }),
     routes(api: Api) {
       documentRoutes(api, { version, cookie })
@@ -164,6 +167,7 @@ export function wireSignIn(opened: OpenedNode, deps: SignInDeps) {
     tasks: [
       new EndSignIns({ signIns }),
       accounts,
+      locks,
       identity.noteRoleWork,
       ...(config.auth.method === 'openid' ? [renewClaims] : []),
       ...(assigned ? [assigned] : []),
