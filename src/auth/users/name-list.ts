@@ -180,11 +180,21 @@ function withoutTitleRows(text: string, known: readonly KnownUser[], column?: st
     .map((line) =>
       line.split(/[\t;,]/).map((cell) => cell.replaceAll('"', '').trim().toLowerCase()),
     )
-  const isTitle = (cell: string) =>
-    USER_TITLE.test(cell) ||
-    ADDRESS_TITLE.test(cell) ||
-    (cell === column?.toLowerCase() && !/^\d+$/.test(cell))
-  const header = rows.findIndex((row) => row.some(isTitle))
+  const named = rows.findIndex((row) =>
+    row.some((cell) => cell === column?.toLowerCase() && !/^\d+$/.test(cell)),
+  )
+  if (named >= 0) return lines.fill('', 0, named).join('\n')
+  const isHeader = (row: readonly string[]) =>
+    row.some((cell) => USER_TITLE.test(cell) || ADDRESS_TITLE.test(cell))
+  const header = rows.findIndex(isHeader)
+  // The lines of a title may look like a small table themselves.
+  const second = rows.find(
+    (row, index) => index > header && isHeader(row) && rows[index - 1]?.join('') === '',
+  )
+  if (second !== undefined)
+    throw new Error(
+      `Two rows could be the header. Name the column by its title, or remove the lines above "${second.join().slice(0, 40)}".`,
+    )
   const names = new Set(known.map(({ name }) => name.toLowerCase()))
   const isData = (row: readonly string[]) =>
     row.some((cell) => names.has(cell) || cell.includes('@'))

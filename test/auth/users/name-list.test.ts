@@ -53,6 +53,14 @@ t.test('title rows above the header are skipped, unless they name a user', async
   t.strictSame(read('ada\nmail\nbob'), [['ada', 'bob'], ['mail']])
 })
 
+t.test('a title that looks like a header is not taken for it', async (t) => {
+  for (const title of ['Exported by\nUser,Date\nteacher,2027-01-06', 'Email,teacher@example.org']) {
+    const file = `${title}\n\nName,Username\nAda L,ada`
+    t.throws(() => read(file), /Two rows could be the header/)
+    t.strictSame(read(file, 'Username'), [['ada'], []])
+  }
+})
+
 t.test('a list that could mean other people is refused until the column is named', async (t) => {
   for (const file of [
     'Student,Tutor\nada,teacher',
