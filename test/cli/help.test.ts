@@ -88,6 +88,7 @@ t.test('an invalid command line prints one error line and exits with code 2', as
       /put -- before the program's arguments: -- --epochs\. /,
     ],
     [['schedule', 'create', '--cron', '@daily', 'x.py', '--port', '3'], /: -- --port\. /],
+    [['schedule', 'create', '--cron', '0 9 * * * *', 'x.py'], /Write five fields/],
     [['start', '--port', '80'], /'--port'\. .* add: --set server\.port=VALUE\. See: /],
   ]
   for (const [args, says] of cases) {

@@ -1,4 +1,4 @@
-import { Argument, Command, Option } from 'commander'
+import { Argument, Command, InvalidArgumentError, Option } from 'commander'
 import { MISSED_RULES, OVERLAP_RULES } from '../../../jobs/schedules/schedule.ts'
 import { apiCommand } from '../../api-command.ts'
 import type { ConfigOptions } from '../../options/config-options.ts'
@@ -135,7 +135,9 @@ function withChoices(command: Command): Command {
       new Option(
         '--cron <expression>',
         'the times as minute hour day month weekday, in quotes, or a name such as @daily',
-      ).makeOptionMandatory(isNew),
+      )
+        .argParser(parseTimes)
+        .makeOptionMandatory(isNew),
     )
     .option('--time-zone <zone>', `the time zone, such as Europe/Berlin${unless("this machine's")}`)
     .option('--name <name>', 'a name for the schedule')
@@ -157,4 +159,10 @@ function withChoices(command: Command): Command {
       ).choices(OVERLAP_RULES),
     )
   return withJobOptions(timed)
+}
+
+/** The server would read the first of six fields as seconds, so that one star too many made a daily job hourly. */
+function parseTimes(cron: string): string {
+  if (!/^\d\S*(\s+\S+){5}$/.test(cron.trim())) return cron
+  throw new InvalidArgumentError('Write five fields: minute, hour, day of month, month, weekday.')
 }
