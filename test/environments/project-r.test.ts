@@ -111,6 +111,26 @@ t.test('a job gets the R of its project also if it cannot write the commands for
   t.match(job('study', {}, { ATELIER_DIRECTORY: own }), /^R version 8\.1\.2$/m)
 })
 
+t.test("the R of the job's Python environment does not hide that of renv.lock", async (t) => {
+  const prefix = dirname(dirname(makeR('9.9.9', 'geo')))
+  const program = put('geo/bin/python', '#!/bin/sh\n')
+  chmodSync(program, 0o755)
+  const python = {
+    id: program,
+    language: 'python',
+    version: '3.12',
+    label: 'geo',
+    source: 'venv',
+    program,
+    prefix,
+  }
+  const context = { home, versions: { python } as ChosenVersions, commands: {}, rPaths: rPlaces }
+  const { args, workingDirectory } = jobCommand({ id: 'a', ...requestIn('both') }, context)
+  t.match(shell(args, workingDirectory), /^R version 9\.9\.9$/m)
+  lock('both', '8.1.0')
+  t.match(shell(args, workingDirectory), /^R version 8\.1\.2$/m)
+})
+
 t.test('renv.lock finds a module by the version in its name', async (t) => {
   lock('cluster', '8.3.1')
   t.strictSame([job('cluster'), session('cluster')], Array(2).fill('R version 8.3.0 R/8.3.0-gfbf'))

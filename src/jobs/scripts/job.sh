@@ -95,6 +95,10 @@ enter_job_environment() {
   limit_borrowed_python "$2"
   if [ "$2" = kernel ]; then prepare_beside; else prepare_for_job "$1"; fi
   if [ -n "$environment" ]; then enter_environment "$state"; else add_python_command; fi
+  # A conda environment may bring an R, which must not hide that of the project.
+  if [ -n "$project_r" ] && [ -n "$environment" ] && [ -x "$environment/bin/R" ]; then
+    enter_project_r "${ATELIER_DIRECTORY:+$ATELIER_DIRECTORY/r}" ''
+  fi
   lend_pip_module
   activate_conda
   use_lasting_commands
