@@ -42,7 +42,12 @@ function detectEncoding(start: FileStart): Encoding {
   const labels = analyse(start.bytes.subarray(0, SAMPLE_BYTES)).map(({ name }) =>
     name.toLowerCase(),
   )
-  return labels.map((label) => SUPERSETS[label] ?? label).find(isEncoding) ?? 'windows-1252'
+  return (
+    labels
+      .map((label) => SUPERSETS[label] ?? label)
+      .filter(isEncoding)
+      .find((encoding) => isValid(start, encoding)) ?? 'windows-1252'
+  )
 }
 
 function isValid({ bytes, isWhole }: FileStart, encoding: Encoding): boolean {
