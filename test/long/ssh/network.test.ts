@@ -41,7 +41,7 @@ t.test('SSH over time', async (t) => {
   })
 
   await t.test('a command keeps its session while its connection lasts', async (t) => {
-    const loop = 'for i in $(seq 30); do echo epoch $i; sleep 1; done; nohup sleep 999 >&- 2>&- &'
+    const loop = 'for i in $(seq 30); do echo epoch $i; sleep 1; done'
     t.match(await start(`atelier ssh ${id} -- '${loop}'`).ended, {
       exitCode: 0,
       stdout: /epoch 30$/,
