@@ -2,7 +2,8 @@ import { once } from 'node:events'
 import { connect, isIP, type Socket } from 'node:net'
 import { env } from 'node:process'
 import { Duplex } from 'node:stream'
-import { connect as connectTls } from 'node:tls'
+import { connect as connectTls, type PeerCertificate, type TLSSocket } from 'node:tls'
+import { callbackify } from 'node:util'
 import pg from 'pg'
 
 /** The message SSLRequest of Postgres. */
@@ -13,7 +14,7 @@ export function preferTls(config: pg.ClientConfig): pg.ClientConfig {
   const { ssl, host } = new pg.Client(config)
   const hasChosen = ssl || /[?&]ssl(mode)?=/.test(config.connectionString ?? '') || env['PGSSLMODE']
   if (hasChosen || host.startsWith('/')) return config
-  return { ...config, enableChannelBinding: false, stream: () => new PreferringSocket() }
+  return { ...config, stream: () => new PreferringSocket() }
 }
 
 /** A connection for `pg`, which knows only TLS or none. It checks no certificate, like `sslmode=prefer` of libpq. */
@@ -32,6 +33,11 @@ class PreferringSocket extends Duplex {
     queueMicrotask(() => this.emit('connect'))
   }
 
+  /** For channel binding, which a server offers only with TLS. */
+  getPeerCertificate(): PeerCertificate {
+    return (this.#socket as TLSSocket).getPeerCertificate()
+  }
+
   setNoDelay(): void {}
 
   setKeepAlive(): void {}
@@ -47,7 +53,7 @@ class PreferringSocket extends Duplex {
   override _writev(chunks: { chunk: Buffer }[], done: (error?: Error | null) => void): void {
     const bytes = Buffer.concat(chunks.map(({ chunk }) => chunk))
     if (this.#isOpen) this.#socket?.write(bytes, done)
-    else this.#open(bytes).then(() => done(), done)
+    else callbackify(() => this.#open(bytes))(done)
   }
 
   override _read(): void {

@@ -1,4 +1,6 @@
+import { readFileSync } from 'node:fs'
 import { createServer, type AddressInfo } from 'node:net'
+import { execa } from 'execa'
 import pg from 'pg'
 import t, { type Test } from 'tap'
 import { ConfigError } from '../../src/config.ts'
@@ -8,6 +10,7 @@ import { assertServerFits, connectDatabase } from '../../src/database/connect.ts
 import { parseServers } from '../../src/database/servers.ts'
 import { authority } from '../fixtures/network/authority.ts'
 import { database } from '../fixtures/database.ts'
+import { needs } from '../fixtures/needs.ts'
 import { silent } from '../fixtures/silent-log.ts'
 import { tcpPostgres, tlsOnlyPostgres } from '../fixtures/postgres/tcp-postgres.ts'
 import { tlsDatabase } from '../fixtures/postgres/tls-database.ts'
@@ -166,6 +169,40 @@ t.test(
       connectDatabase({ source: plain, applicationName, log: silent }),
       mistake(/does not offer it\. Set ssl = on/),
     )
+  },
+)
+
+t.test(
+  'without sslmode, a connection has TLS exactly if that of psql has',
+  needs('psql'),
+  async (t) => {
+    const files = authority(t).sign('db', 'DNS:another-name')
+    const { urlOf } = await tcpPostgres(t, (place) => ({
+      listen_addresses: '127.0.0.1',
+      ssl: 'on',
+      ssl_cert_file: place('own.pem', readFileSync(files.certificate_file)),
+      ssl_key_file: place('own.key', readFileSync(files.key_file)),
+      hba_file: place(
+        'rules.conf',
+        'host atelier all samehost scram-sha-256\nhostnossl postgres all samehost scram-sha-256\n',
+      ),
+    }))
+    const statement = 'select ssl::text from pg_stat_ssl where pid = pg_backend_pid()'
+    for (const [name, hasTls] of [
+      ['atelier', 'true'],
+      ['postgres', 'false'],
+    ] as const) {
+      const db = await connectDatabase({
+        source: `${urlOf(name)}?channel_binding=prefer`,
+        applicationName,
+        log: silent,
+      })
+      const [row] = await db.query<{ ssl: string }>(statement)
+      const [large] = await db.query<{ text: string }>('select $1::text as text', ['x'.repeat(5e6)])
+      await db.close()
+      const { stdout } = await execa('psql', ['-XAtc', statement, urlOf(name)])
+      t.strictSame([row?.ssl, stdout, large?.text.length], [hasTls, hasTls, 5e6], name)
+    }
   },
 )
 
