@@ -30,7 +30,7 @@ t.test('a node has one state, and a reason that says what happens next', async (
   // oxfmt-ignore
   const cases: readonly (readonly [Partial<NodeFacts>, string])[] = [
     [{ clockAheadMs: 900 }, 'ready'],
-    [{ seenAt: at(-400), leaseUntil: at(-370) }, 'unhealthy: It answers, but has not reached the database since -400. It gets no new work.'],
+    [{ leaseUntil: at(-2) }, 'unhealthy: It answers, but has not reached the database since -3. It gets no new work.'],
     [{ draining: true, jobs: 1 }, 'draining: It gets no new work, and still has 2 sessions and 1 job.'],
     [{ draining: true, sessions: 0 }, 'draining: It is empty, so its server may reboot. Undrain it afterwards.'],
     [{ draining: true, deadline }, 'draining: Deadline: +9 (Kernel). Until then it gets only work that no other node accepts.'],

@@ -172,7 +172,10 @@ await t.test('if small workers fill the server, the kernel kills only workers', 
       head -c 1 <&$pipe > /dev/null
     done
     pkill -x dd`
-  t.has(await runScript(run, unlimited, workers), { exitCode: 0, output: '' })
+  t.match(await runScript(run, unlimited, workers), {
+    reason: /server ran out of memory/,
+    output: /^$/,
+  })
   const killed = await run(`dmesg | grep -oP 'Killed process \\d+ \\(\\K[^)]+' | sort -u`)
   t.equal(killed, 'dd')
   t.equal(await run(mainPids), before)

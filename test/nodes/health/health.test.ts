@@ -94,6 +94,17 @@ t.test('failures that the files of one user may cause demote no node', async (t)
   t.equal(await healthOfA(), 'demoted')
 })
 
+t.test('missing accounts demote no node', async (t) => {
+  const { start, row, outcomes, healthOfA } = await twoNodes(t)
+  for (const user of ['ann', 'bob']) {
+    const session = await start({}, user)
+    t.equal(session.node, 'a')
+    await outcomes.retry(session, { ...FAILURE, ranUserCode: false, lacksAccount: true })
+    await outcomes.succeeded(row(session.id) ?? session)
+  }
+  t.equal(await healthOfA(), 'healthy')
+})
+
 t.test('a demoted node comes last, until a trial succeeds', async (t) => {
   const { failOnA, outcomes, healthOfA, start, database, nodes, drain, undrain, settle } =
     await twoNodes(t)
