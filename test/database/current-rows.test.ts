@@ -34,5 +34,9 @@ t.test('the doctor names the sessions from before the last release', async (t) =
   await database.query(SESSION, ['new', null, null, '0 s'])
   t.match(await check(), 'No session or job is older')
   await database.query(SESSION, ['old', null, null, '1 year'])
+  t.match(await check(), 'No session or job is older', 'as after a restore')
+  await database.query(
+    `update atelier.migrations set run_on = run_on - interval '2 years' where name < '0050'`,
+  )
   t.match(await check(), 'has started session old of ann.')
 })

@@ -14,6 +14,8 @@ const OLDER_WORK = `with work as (
     select 'job', id, user_name, started_at from atelier.jobs where state in ('Running', 'Suspended'))
   select kind || ' ' || id || ' of ' || user_name as name from work
   where started_at < coalesce((select min(run_on) from atelier.migrations where name >= $1), 'infinity')
+    -- A restore runs all migrations anew, so their times say nothing about earlier work.
+    and started_at > (select min(run_on) from atelier.migrations)
   order by user_name, id`
 
 /** Finds the sessions and jobs that a release before the last one has started. */
