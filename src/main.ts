@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 // The only file that accesses the process: argv, environment, streams, signals and exit codes. The commands are in
 // cli/.
+import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { homedir, userInfo } from 'node:os'
 import { resolve } from 'node:path'
@@ -22,9 +23,10 @@ function isTerminalGone(): boolean {
   return terminals.some((descriptor) => !isatty(descriptor))
 }
 
+const stop = new AbortController()
+
 /** Returns the signal that stops this process cleanly; see CliContext. */
 function stopSignal(onHangUp?: () => void): AbortSignal {
-  const stop = new AbortController()
   const abort = () => stop.abort()
   for (const name of ['SIGTERM', 'SIGINT', 'disconnect'] as const) process.on(name, abort)
   process.on('SIGHUP', () => {
@@ -74,4 +76,9 @@ if (isTerminalGone()) {
   process.removeAllListeners('SIGHUP')
   process.kill(process.pid, 'SIGHUP')
 }
+// A pipe takes only 64 KiB at once, and process.exit would discard the rest. A stopped command waits for no reader.
+const flushes = [process.stdout, process.stderr]
+  .filter(({ writableLength }) => writableLength > 0)
+  .map((stream) => new Promise((done) => stream.write('', done)))
+if (!stop.signal.aborted) await Promise.race([Promise.all(flushes), once(stop.signal, 'abort')])
 process.exit(exitCode)

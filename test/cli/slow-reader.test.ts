@@ -1,0 +1,20 @@
+import { execa } from 'execa'
+import t from 'tap'
+import { exampleConfig } from '../../src/config/example.ts'
+
+const COMMAND = '"$0" dist/src/main.js config example'
+const inShell = (line: string) =>
+  execa('bash', ['-o', 'pipefail', '-c', line, process.execPath], { stripFinalNewline: false })
+
+t.test('a pipe gets all output of a command, also beyond its buffer', async (t) => {
+  t.ok(exampleConfig().length > 65_536)
+  // The shell reads a pipe byte by byte.
+  const { stdout } = await inShell(
+    `${COMMAND} | while IFS= read -r line; do printf '%s\\n' "$line"; done`,
+  )
+  t.ok(stdout === exampleConfig())
+})
+
+t.test('a command ends if its reader leaves early', async (t) => {
+  t.equal((await inShell(`${COMMAND} | head -c 1`)).stdout, '#')
+})
