@@ -7,6 +7,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
+  renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs'
@@ -29,6 +30,8 @@ const stage = mkdtempSync(join(tmpdir(), 'atelier-deb-'))
 try {
   const root = join(stage, 'root')
   const version = putCommonFiles(root)
+  // As a conffile, the configuration would stop an unattended upgrade at dpkg's question. postinst copies it instead.
+  renameSync(join(root, 'etc/atelier/atelier.toml'), join(root, 'usr/lib/atelier/atelier.toml'))
   put(join(here, 'pam'), join(root, 'etc/pam.d/atelier'))
   put(join(here, 'needrestart.conf'), join(root, 'etc/needrestart/conf.d/atelier.conf'))
   put(join(here, 'lintian-overrides'), join(root, 'usr/share/lintian/overrides/atelier'))
@@ -62,7 +65,7 @@ function putControl(root, version) {
     join(control, 'control'),
     text.replace('{version}', version).replace('{architecture}', architecture),
   )
-  const configuration = ['atelier/atelier.toml', 'needrestart/conf.d/atelier.conf', 'pam.d/atelier']
+  const configuration = ['needrestart/conf.d/atelier.conf', 'pam.d/atelier']
   const lines = configuration.map((name) => `/etc/${name}\n`)
   writeFileSync(join(control, 'conffiles'), lines.join(''))
   const sums = execFileSync('sh', ['-c', 'find usr -type f -print0 | sort -z | xargs -0 md5sum'], {

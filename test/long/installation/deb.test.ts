@@ -93,7 +93,9 @@ EOF`)
 t.test(
   'a downgrade and an upgrade restart the node and the Launcher, but no session',
   async (t) => {
-    await inside(`apt-get install -y --allow-downgrades ${released}`)
+    await inside(
+      `apt-get install -y --allow-downgrades -o Dpkg::Options::=--force-confold ${released}`,
+    )
     t.not(await inside('atelier --version'), builtVersion())
     await until(async () => (await sessions().catch(() => []))[0]?.state === 'Active')
     const before = await mainPids()

@@ -109,7 +109,7 @@ t.test('an upgrade restarts node and Launcher, and keeps kernel and configuratio
   )
   t.equal(await inside(`systemctl is-enabled ${UNITS} | uniq`), 'enabled')
   await inside(
-    'test ! -e /usr/lib/atelier/obsolete && grep -q database-url /etc/atelier/atelier.toml',
+    'test ! -e /usr/lib/atelier/obsolete && grep -q database-url /etc/atelier/atelier.toml && rm /etc/atelier/atelier.toml.rpmnew',
   )
   const again = openKernel(await signIn(), session.url, kernel.id)
   t.match(await again.run('print(answer)'), '42')
