@@ -311,6 +311,8 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await call('signOut', { headers: await signInBy(stdout.trim()) })
     // Each needs a different auth.method. sign-in.test.ts, sign-in-openid.test.ts and shared-apps.test.ts cover them.
     const elsewhere: Readonly<Record<string, Call>> = {
+      // It needs accounts.uids; see test/long/setup/second-day.test.ts.
+      addUser: { body: { name: 'newcomer' } },
       signInByPassword: { body: { user: 'x', password: 'x' } },
       answerSignInPrompt: { query: '?node=gone', body: { user: 'ann', conversation: 'none' } },
       signInByProxy: {},

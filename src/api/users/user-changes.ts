@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import type { Context } from 'koa'
 import { z } from 'zod'
+import { addUser, type AddUserDeps } from '../../auth/accounts/add-user.ts'
 import type { Administrator } from '../../auth/users/user-administration.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Jobs } from '../../jobs/jobs.ts'
@@ -18,6 +19,7 @@ import type { LiveConfig } from '../../config/live-config.ts'
 export interface UserChangeDeps extends UserDeps {
   readonly live: Pick<LiveConfig, 'config'>
   readonly homes: LeftHomesDeps
+  readonly newUsers: AddUserDeps
   readonly workbenchJobs: Pick<Jobs, 'stopJob'>
   readonly clientOf: (request: IncomingMessage) => { readonly address: string }
 }
@@ -28,6 +30,20 @@ const ofUser = {
   query: seenAccessQuery,
   errors: ['USER_NOT_FOUND', 'STATE_CHANGED'],
   responses: { 200: { description: 'The user as it is now.', body: userDetailsResponse } },
+} as const
+
+const createUser = {
+  id: 'addUser',
+  administrators: true,
+  method: 'post',
+  path: '/users',
+  summary: 'Create the account of a new user on all nodes',
+  description: 'Needs `accounts.uids`. The account has a private home, and no password.',
+  body: z
+    .strictObject({ name: USER_PARAMS.user.describe('The name of the account.') })
+    .meta({ id: 'AddUser' }),
+  errors: [],
+  responses: { 201: { description: 'The new user.', body: userDetailsResponse } },
 } as const
 
 const lockUser = {
@@ -151,6 +167,15 @@ export function userChangeRoutes(
   const by = ({ user, ctx }: { readonly user: string; readonly ctx: Context }): Administrator => ({
     actor: user,
     address: deps.clientOf(ctx.req).address,
+  })
+
+  api.add('admin', createUser, async (request) => {
+    const { name } = request.body
+    await addUser(deps.newUsers, name, by(request))
+    return {
+      status: 201,
+      body: await collectUserDetails(await administration.findUser(name), deps),
+    }
   })
 
   api.add('admin', lockUser, async (request) => {

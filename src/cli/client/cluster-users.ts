@@ -79,6 +79,10 @@ export class ClusterUsers extends ApiCalls {
     return detailsBody.parse(await this.client.request('GET', pathOf(name)))
   }
 
+  async add(name: string): Promise<UserDetails> {
+    return detailsBody.parse(await this.client.request('POST', '/api/v1/users', { name }))
+  }
+
   /** Returns why a session of the user has failed. */
   async log(name: string, id: string): Promise<z.infer<typeof logBody>> {
     const path = `${pathOf(name)}/sessions/${encodeURIComponent(id)}/log`

@@ -11,7 +11,7 @@ export const accountsTable = z
       .optional()
       .register(KEY_FACTS, {
         description:
-          'The ids for the accounts and groups that Atelier creates on all nodes. Users of an identity provider or a proxy get an account at their first sign-in. Nothing else may use these ids.',
+          'The ids for the accounts and groups that Atelier creates on all nodes. Users of an identity provider or a proxy get an account at their first sign-in, and others with "atelier user add". Nothing else may use these ids.',
         otherwise: 'none: Atelier assigns no accounts',
         example: '70000-99999',
         right: `a range between ${LOWEST_ID} and ${HIGHEST_ID}, such as "70000-99999"`,
@@ -47,8 +47,8 @@ export function uidsMistake({ accounts, auth, launcher }: AccountSettings): stri
   if (range === undefined) {
     return accounts.groups.length > 0 ? 'is missing; accounts.groups needs it' : undefined
   }
-  if (['link', 'pam'].includes(auth.method)) {
-    return `cannot be set with auth.method = "${auth.method}". It needs "openid", "saml" or "proxied"`
+  if (auth.method === 'link') {
+    return 'cannot be set with auth.method = "link". It needs "pam", "openid", "saml" or "proxied"'
   }
   if (launcher.account_program !== undefined) {
     return 'cannot be set with launcher.account_program, because both create accounts. Remove one of them'

@@ -15,7 +15,7 @@ t.test('settings that cannot work together are refused', async (t) => {
   const mistakes = {
     'accounts.uids="1000-2000"': /a range between 65536/,
     'accounts.uids="90000-80000"': /a range between/,
-    'auth.method=pam': /cannot be set with auth.method/,
+    'auth.method=link': /cannot be set with auth.method/,
     'launcher.account_program=/new': /both create accounts/,
     'auth.openid_accounts=["claims"]': /needs auth.openid_accounts/,
   }

@@ -29,12 +29,12 @@ const NAME = ['<name>', 'the name of the user'] as const
 
 export function userCommand(context: CliContext): Command {
   const command = describe(new Command('user'), {
-    summary: 'list, lock and erase users, and reassign their names',
+    summary: 'add, list, lock and erase users, and reassign their names',
     description:
       'The users of Atelier. On the server you need access to the database, elsewhere a token with the scope admin, of an administrator or of a user with a role.',
     examples: [['atelier user lock ada --stop', 'ends all access of a user who has left']],
   })
-  for (const commands of [showing, locking, handingOver, erasing]) {
+  for (const commands of [showing, adding, locking, handingOver, erasing]) {
     for (const each of commands(context)) command.addCommand(each)
   }
   return command
@@ -103,6 +103,22 @@ function showing(context: CliContext): readonly Command[] {
       print(context, options, { text: lines.map(visibleText).join('\n'), json })
     })
   return [list, show, log]
+}
+
+function adding(context: CliContext): readonly Command[] {
+  const add = leaf('add', {
+    summary: 'create an account on all nodes',
+    description:
+      'Creates a Linux account with a private home, and with the same uid on all nodes. It needs accounts.uids, which setup sets. Root then sets the password with passwd.',
+    examples: [['atelier user add bob', 'afterwards run: passwd bob']],
+  })
+    .argument(...NAME)
+    .action(async (name: string, options: Options) => {
+      const user = await (await usersOf(context, options)).add(name)
+      const text = `${name}  added with the uid ${user.uid}\nFor a sign-in with a password, run on the server that users reach: passwd ${name}`
+      print(context, options, { text, json: user })
+    })
+  return [add]
 }
 
 function locking(context: CliContext): readonly Command[] {

@@ -31,7 +31,7 @@ group=$(find "$homes/" -maxdepth 0 -perm -g=w ! -gid 0 -printf %G)
 in_homes() { if [ -n "$group" ]; then setpriv --reuid "$uid" --regid "$group" --clear-groups "$@"; else "$@"; fi; }
 
 # The home gets its name when it is complete.
-draft=$(in_homes mktemp -d "$homes/.new-XXXXXXXX") || fail '(For root squash, see "Accounts from single sign-on" in the manual.)'
+draft=$(in_homes mktemp -d "$homes/.new-XXXXXXXX") || fail '(For root squash, see "Accounts that Atelier creates" in the manual.)'
 trap 'in_homes rm -rf -- "$draft"' EXIT
 if [ -n "$group" ]; then as_user chgrp "$uid" "$draft"; else chown "$uid:$uid" "$draft"; fi
 if [ -d /etc/skel ]; then tar -C /etc/skel -cf - . | as_user tar -C "$draft" --no-overwrite-dir -xf -; fi

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { linuxName } from '../../../system/accounts/linux-name.ts'
 import type { Config } from '../../../config.ts'
 import { clustersOfType } from '../../../config/launcher-clusters.ts'
-import { requiredGroups } from '../../../config/tables/auth-table.ts'
+import { requiredGroups, usesProvider } from '../../../config/tables/auth-table.ts'
 import { AtelierError } from '../../../errors.ts'
 import type { ServerAccounts } from '../../../launcher/service/accounts/assignment.ts'
 import { idRange } from '../../../system/accounts/id-range.ts'
@@ -60,6 +60,7 @@ export function findRisks(config: Config, subordinate: string): readonly Finding
   const rules = [requiredGroups(auth.required_group), auth.openid_domains, auth.oauth_organisations]
   return [
     batch !== undefined &&
+      auth.method !== 'pam' &&
       warning(
         `The cluster ${batch} does not know the accounts that Atelier creates, because they exist only on Atelier's nodes.`,
         "Slurm and Grid Engine need accounts from the site's directory, such as LDAP.",
@@ -69,7 +70,7 @@ export function findRisks(config: Config, subordinate: string): readonly Finding
         `The subordinate ids of ${holder} overlap accounts.uids, so ${holder} could read users' files from a rootless container.`,
         'Move that range in /etc/subuid and /etc/subgid.',
       ),
-    auth.method !== 'proxied' &&
+    usesProvider(auth.method) &&
       rules.flat().length === 0 &&
       warning('Every user of the identity provider gets an account.', 'Set auth.required_group.'),
     cluster.enabled &&

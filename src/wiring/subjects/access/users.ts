@@ -45,7 +45,7 @@ interface UsersDeps {
 export function wireUsers({ live, database, clusterKey }: OpenedNode, deps: UsersDeps) {
   const { apiTokens, sessions, workbenchJobs, runningJobs, launcher } = deps
   const { schedules, pastUse, userLimits, teams, audit, clientOf } = deps
-  const { users, accounts, claims, roles, signIns, isAssigned, nameOf } = deps.signIn
+  const { users, accounts, claims, roles, signIns, assigned, isAssigned, nameOf } = deps.signIn
   const changes = new PostgresUserChanges({ database })
   const userAdministration = new UserAdministration({
     users,
@@ -82,6 +82,7 @@ export function wireUsers({ live, database, clusterKey }: OpenedNode, deps: User
     pastUse,
     userLimits,
     clientOf,
+    newUsers: { assigned, users, audit },
     homes: {
       clusters: Object.fromEntries(namedClusters(live.config)),
       homeOf: async (user) => (await findAccount(user))?.home,
