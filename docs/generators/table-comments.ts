@@ -26,6 +26,7 @@ export const TABLE_COMMENTS: Readonly<Record<string, Readonly<Record<string, str
       'A row ends one sign-in, or all sign-ins of a user before a time. It stays until their cookies have expired.',
     used_app_codes:
       'A row is a one-time code that has signed a browser in at the address of a web app, so that no node accepts it twice.',
+    site: "The only row has the configuration and the local accounts of the first server, sealed with the key of the cluster's authority. Setup writes it.",
     sign_in_method:
       'The only row says whether users signed in at an identity provider when a node last started. Nodes notice a change of method by it.',
   },

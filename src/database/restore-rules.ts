@@ -14,6 +14,7 @@ export const RESTORE_RULES: Readonly<Record<string, RestoreRule>> = {
   saml_requests: { addLater: 'id' },
   samples: { harmless: 'It only records the past.' },
   sign_in_method: { step: 'keepUsers' },
+  site: { harmless: 'The first server writes it again each minute.' },
   // Services must keep trusting the current key, and never a withdrawn one.
   signing_keys: { addLater: 'id', followLater: 'id' },
   // The folders are not in the backup.

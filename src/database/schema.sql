@@ -242,6 +242,15 @@ CREATE TABLE atelier.used_app_codes (
   PRIMARY KEY (nonce)
 );
 
+-- The only row has the configuration and the local accounts of the first server, sealed with the key of the cluster's authority.
+-- Setup writes it.
+CREATE TABLE atelier.site (
+  is_only boolean NOT NULL DEFAULT true,
+  sealed text NOT NULL,
+  PRIMARY KEY (is_only),
+  CHECK (is_only)
+);
+
 -- The only row says whether users signed in at an identity provider when a node last started.
 -- Nodes notice a change of method by it.
 CREATE TABLE atelier.sign_in_method (

@@ -12,6 +12,10 @@ const signIn = z.discriminatedUnion('method', [
   }),
 ])
 
+const certificateFiles = z.object({ certificateFile: z.string(), keyFile: z.string() })
+
+export type CertificateFiles = z.infer<typeof certificateFiles>
+
 const certificate = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('self-signed') }),
   z.object({
@@ -19,7 +23,7 @@ const certificate = z.discriminatedUnion('kind', [
     email: z.string().optional(),
     server: z.string().optional(),
   }),
-  z.object({ kind: z.literal('files'), certificateFile: z.string(), keyFile: z.string() }),
+  certificateFiles.extend({ kind: z.literal('files') }),
 ])
 
 /** Records, site files and backups store this form, so later releases must read it. */
@@ -29,6 +33,8 @@ export const answersSchema = z.object({
   signIn,
   /** Undefined if the site's own load balancer has the certificate. Setup then installs no nginx. */
   certificate: certificate.optional(),
+  /** The domain of web apps. Without its own certificate, that of the site covers it. */
+  apps: z.object({ domain: z.string(), certificate: certificateFiles.optional() }).optional(),
   database: z.enum(['local', 'given']),
   homes: z.string(),
   ides: z.array(z.enum(IDE_NAMES)).readonly(),

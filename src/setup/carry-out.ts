@@ -1,5 +1,6 @@
 import { mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import { execa } from 'execa'
 import { errorMessage } from '../errors.ts'
 import { formatCommand } from './describe-plan.ts'
@@ -11,6 +12,8 @@ import type { RunAction, WriteAction } from './step.ts'
 import { replaceFile } from '../system/files/replace-file.ts'
 
 const MODES = { all: 0o644, node: 0o640, root: 0o600 } as const
+const LOCK_WAIT_MS = 600_000
+const LOCK_RETRY_MS = 5000
 
 export interface CarryOutDeps {
   readonly server: Pick<Server, 'group'>
@@ -18,6 +21,8 @@ export interface CarryOutDeps {
   /** The environment of all commands. Their output goes to the terminal. */
   readonly environment: NodeJS.ProcessEnv
   readonly print: (line: string) => void
+  /** Throws to end the run before a step. */
+  readonly beforeStep?: (name: string) => Promise<void>
 }
 
 /** A step that has failed. The message names the command or file, and the cause. */
@@ -48,6 +53,7 @@ export async function carryOut(
   const shown = steps.filter(({ actions }) => actions.length > 0)
   for (const step of steps) {
     const { name, title, inputs, actions } = step
+    await deps.beforeStep?.(name)
     record.steps[name] = { inputs, isBegun: true, isDone: false }
     if (actions.length > 0) {
       await save()
@@ -68,20 +74,32 @@ export async function carryOut(
       throw new StepFailure(step, error)
     }
     record.steps[name] = { inputs, isBegun: true, isDone: true }
+    Object.assign(record, step.notes)
     await save()
   }
 }
 
 /** Runs a command, and throws an Error that names it if it fails. */
 export async function runCommand(action: RunAction, deps: CarryOutDeps): Promise<void> {
-  const { command, input = '', mayFail, isQuiet, undo, advice } = action
+  const { command, input = '', mayFail, isQuiet, undo, advice, waitsFor } = action
   const [program = '', ...args] = command
   deps.print(`$ ${formatCommand(command)}`)
-  const { failed, exitCode, signal } = await execa(program, args, {
-    ...commandOptions(deps),
-    input,
-    stdout: isQuiet ? 'ignore' : 'inherit',
-  })
+  const attempt = () =>
+    execa(program, args, {
+      ...commandOptions(deps),
+      input,
+      stdout: isQuiet ? 'ignore' : 'inherit',
+      stderr: waitsFor === undefined ? 'inherit' : ['inherit', 'pipe'],
+    })
+  const deadline = performance.now() + LOCK_WAIT_MS
+  let ended = await attempt()
+  while (ended.failed && waitsFor && String(ended.stderr).includes(waitsFor)) {
+    if (performance.now() > deadline) break
+    deps.print(`Another program holds ${waitsFor}. Setup waits for it.`)
+    await delay(LOCK_RETRY_MS)
+    ended = await attempt()
+  }
+  const { failed, exitCode, signal } = ended
   if (!failed || mayFail) return
   if (undo !== undefined) await runCommand({ kind: 'run', command: undo, mayFail: true }, deps)
   const ending = exitCode === undefined ? (signal ?? 'not found') : `exit code ${exitCode}`

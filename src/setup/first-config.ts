@@ -15,37 +15,53 @@ const HEADER = `# Written by "atelier setup", and now yours to edit. /usr/lib/at
 const COMMENTS: Readonly<Record<string, string>> = {
   '[routing]': 'The address that users open.',
   '[auth]': 'How users sign in, and the group of the administrators.',
-  '[accounts]': 'Each user gets a Linux account and a home at the first sign-in.',
+  '[accounts]': 'The Linux accounts that Atelier creates, with the same uid on all nodes.',
   '[launcher]': "private_ports closes each user's ports to the other accounts.",
   '[limits."*"]': 'What each user may run. Memory and processes count for each session and job.',
 }
 
-/** Returns the first configuration of a new site. Throws a ConfigError if the further settings contain a secret. */
+/** Returns the first configuration of a new site. Throws like `answerSettings`. */
 export function firstConfig(answers: Answers, capacity: Capacity): string {
+  const tables: Table = {
+    database: { url_file: PATHS.databaseUrl },
+    cluster: { key_file: PATHS.clusterKey },
+    ...answerTables(answers),
+    launcher: { private_ports: 'all' },
+    limits: {
+      '*': { sessions: 5, jobs: 5, memory_mib: capacity.memoryMib, processes: capacity.processes },
+    },
+  }
+  merge(tables, answerSettings(answers))
+  const lines = stringify(tables).trimEnd().split('\n')
+  const commented = lines.map((line) => (COMMENTS[line] ? `# ${COMMENTS[line]}\n${line}` : line))
+  return `${HEADER}\n${commented.join('\n')}\n`
+}
+
+/** Returns the settings that follow from the answers. Throws a ConfigError if the further settings contain a secret. */
+export function answerSettings(answers: Answers): Table {
   const further = parseTable(answers.settings)
   const secrets = listValues(further).filter(({ path }) => keyAt(path)?.secret)
   if (secrets.length > 0) {
     const names = new Set(secrets.map(({ path }) => path.join('.')))
     throw new ConfigError([...names].map((name) => `${name}: is a secret; use ${name}_file`))
   }
-  const tables: Table = {
-    database: { url_file: PATHS.databaseUrl },
-    cluster: { key_file: PATHS.clusterKey },
-    routing: { public_url: `https://${answers.site}` },
-    ...signInTables(answers),
-    launcher: { private_ports: 'all' },
-    limits: {
-      '*': { sessions: 5, jobs: 5, memory_mib: capacity.memoryMib, processes: capacity.processes },
-    },
-  }
+  const tables = answerTables(answers)
   merge(tables, further)
-  const lines = stringify(tables).trimEnd().split('\n')
-  const commented = lines.map((line) => (COMMENTS[line] ? `# ${COMMENTS[line]}\n${line}` : line))
-  return `${HEADER}\n${commented.join('\n')}\n`
+  return tables
+}
+
+function answerTables(answers: Answers): Table {
+  const { site, apps } = answers
+  return {
+    routing: { public_url: `https://${site}`, ...(apps && { app_domain: apps.domain }) },
+    ...signInTables(answers),
+  }
 }
 
 function signInTables({ signIn, homes }: Answers): Table {
-  if (signIn.method === 'pam') return { auth: { method: 'pam', admin_group: DEFAULT_ADMIN_GROUP } }
+  const accounts = { uids: '70000-99999', homes }
+  if (signIn.method === 'pam')
+    return { auth: { method: 'pam', admin_group: DEFAULT_ADMIN_GROUP }, accounts }
   const { issuer, clientId, groups, adminGroup } = signIn
   return {
     auth: {
@@ -57,6 +73,6 @@ function signInTables({ signIn, homes }: Answers): Table {
       required_group: [...new Set([...groups, adminGroup])],
       admin_group: adminGroup,
     },
-    accounts: { uids: '70000-99999', homes, groups },
+    accounts: { ...accounts, groups },
   }
 }

@@ -23,6 +23,20 @@ export function parseSite(text: string): string {
   return host
 }
 
+/** Also takes the domain with its wildcard. */
+export function parseAppDomain(text: string, site: string): string {
+  const domain = unwrap(text)
+    .toLowerCase()
+    .replaceAll(/^(https?:\/\/)?\*?\.?|[./]+$/g, '')
+  if (!HOST_NAME.test(domain) || !domain.includes('.') || isIP(domain) !== 0)
+    throw new Error(`"${unwrap(text)}" is not a domain, such as apps.example.org.`)
+  if (`.${site}`.endsWith(`.${domain}`))
+    throw new Error(
+      `${site} must not be in the domain of the apps. Use another one, such as apps.${site}.`,
+    )
+  return domain
+}
+
 /** Returns the name of an account that exists in this spelling, or else in lower case. */
 export function parseAccountName(text: string, exists: (name: string) => boolean): string {
   const typed = unwrap(text)
@@ -74,12 +88,16 @@ export function parseNetwork(text: string): string {
   return `${ipaddr.IPv4.networkAddressFromCIDR(network).toString()}/${Number(prefix)}`
 }
 
+export function parseAddress(text: string): string {
+  const address = unwrap(text)
+  if (isIP(address) === 4) return address
+  throw new Error(`"${address}" is not an IPv4 address, such as 10.0.0.5.`)
+}
+
 export function parseAddresses(text: string): readonly string[] {
-  return parseList(text.replaceAll(/\s+/g, ',')).map((address) => {
-    if (address.includes('/')) return parseNetwork(address)
-    if (isIP(address) === 4) return address
-    throw new Error(`"${address}" is not an IPv4 address, such as 10.0.0.5.`)
-  })
+  return parseList(text.replaceAll(/\s+/g, ',')).map((address) =>
+    address.includes('/') ? parseNetwork(address) : parseAddress(address),
+  )
 }
 
 /** Returns an absolute path that the files of nginx and passwd(5) take without quotes. */

@@ -2,20 +2,23 @@ import { parseConfig } from './config-text.ts'
 import { decideWrite, describeFileConflict } from './decide-write.ts'
 import { hashInputs } from './record.ts'
 import { findRefusal } from './refusals.ts'
-import type { Action, PlanInput, RunAction, Step, StepContext } from './step.ts'
+import type { Action, PlanInput, RunAction, Step, StepContext, StepPlan } from './step.ts'
+import { accountsStep } from './steps/accounts.ts'
 import { adminAccountStep, adminGroupStep } from './steps/administrator.ts'
-import { backupsStep } from './steps/backups.ts'
+import { authorityStep } from './steps/authority.ts'
+import { backupsStep, newBackupStep, recentBackupsStep } from './steps/backups.ts'
 import { certificateStep } from './steps/certificate.ts'
 import { clusterStep } from './steps/cluster.ts'
 import { configurationStep, planConfigText } from './steps/configuration.ts'
 import { databaseRestartStep } from './steps/database-restart.ts'
 import { databaseStep } from './steps/database.ts'
 import { doctorStep, quickChecks } from './steps/doctor.ts'
+import { firstServerStep } from './steps/first-server.ts'
 import { foldersStep } from './steps/folders.ts'
 import { homesStep } from './steps/homes.ts'
 import { idesStep } from './steps/ides.ts'
 import { joinStep } from './steps/join.ts'
-import { nginxStep } from './steps/nginx.ts'
+import { nginxReloadStep, nginxStep } from './steps/nginx.ts'
 import { nodeAccountStep } from './steps/node-account.ts'
 import { openDatabaseStep } from './steps/open-database.ts'
 import { packagesStep } from './steps/packages.ts'
@@ -33,10 +36,12 @@ const STEPS: readonly ((context: StepContext) => Step | undefined)[] = [
   packagesStep,
   nodeAccountStep,
   secretsStep,
+  authorityStep,
   databaseStep,
   configurationStep,
   foldersStep,
   homesStep,
+  accountsStep,
   adminAccountStep,
   adminGroupStep,
   restoreStep,
@@ -45,11 +50,15 @@ const STEPS: readonly ((context: StepContext) => Step | undefined)[] = [
   joinStep,
   certificateStep,
   nginxStep,
+  nginxReloadStep,
   idesStep,
   reservesStep,
   databaseRestartStep,
   servicesStep,
+  firstServerStep,
   backupsStep,
+  recentBackupsStep,
+  newBackupStep,
   siteFileStep,
   doctorStep,
 ]
@@ -60,6 +69,7 @@ export interface PlannedStep {
   /** The hash of the step's inputs. */
   readonly inputs: string
   readonly actions: readonly Action[]
+  readonly notes?: StepPlan['notes']
 }
 
 export interface Plan {
@@ -96,7 +106,7 @@ export function planSetup(input: PlanInput): Plan {
       if (decision === 'conflict') conflicts.push(describeFileConflict(input, action.path))
       return decision === 'write' ? [action] : []
     })
-    steps.push({ name, title, inputs, actions })
+    steps.push({ name, title, inputs, actions, notes: plan.notes })
   }
   const checks = steps.some(({ name }) => name === 'doctor') ? [] : quickChecks(context)
   return { steps, conflicts, checks, context }

@@ -1,20 +1,13 @@
 import { spawnSync } from 'node:child_process'
-import { lookup } from 'node:dns/promises'
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { availableParallelism, hostname, networkInterfaces, totalmem } from 'node:os'
 import { constrainedMemory } from 'node:process'
-import { connectDatabase } from '../database/connect.ts'
-import { appliedMigrations } from '../database/migrate.ts'
-import { PostgresNodeStore } from '../database/stores/nodes/node-store.ts'
-import { PostgresUserStore } from '../database/stores/users/user-store.ts'
-import { errorMessage, systemCode } from '../errors.ts'
-import { createLog } from '../log.ts'
-import { clockAhead } from '../nodes/node-checks.ts'
+import { systemCode } from '../errors.ts'
 import { parsePasswd } from '../system/accounts/accounts.ts'
 import { isWritable } from '../system/files/file-access.ts'
 import type { PackageManager } from '../system/package-manager.ts'
 import { enforcesQuotas } from '../system/linux/disk-quota.ts'
-import type { LocalPostgres, RemoteDatabase, Server, Surroundings } from './server.ts'
+import type { LocalPostgres, Server } from './server.ts'
 
 const MAX_OUTPUT_BYTES = 64 * 2 ** 20
 
@@ -22,6 +15,8 @@ const POSTGRES_STATE = `select current_setting('server_version_num')::int / 1000
   current_setting('port'), current_setting('listen_addresses'),
   exists (select from pg_roles where rolname = 'atelier'),
   exists (select from pg_database where datname = 'atelier')`
+
+const HAS_DATA = "select to_regclass('atelier.migrations') is not null"
 
 /** Returns a view of this server. Each call reads the current state, and changes nothing. */
 export function thisServer(packageManager: PackageManager, environment: NodeJS.ProcessEnv): Server {
@@ -78,8 +73,17 @@ export function thisServer(packageManager: PackageManager, environment: NodeJS.P
       if (error !== undefined) return undefined
       return { isValid: status === 0, output: status === 0 ? stdout : stderr.trim() }
     },
-    postgres: () =>
-      parsePostgres(output('runuser', '-u', 'postgres', '--', 'psql', '-XAtc', POSTGRES_STATE)),
+    postgres() {
+      const query = (...args: readonly string[]) =>
+        output('runuser', '-u', 'postgres', '--', 'psql', '-XAt', ...args)
+      const state = parsePostgres(query('-c', POSTGRES_STATE))
+      return (
+        state && {
+          ...state,
+          hasData: state.hasDatabase && query('-c', HAS_DATA, 'atelier') === 't',
+        }
+      )
+    },
   }
 }
 
@@ -92,7 +96,7 @@ function unlessMissing<T>(read: () => T): T | undefined {
   }
 }
 
-function parsePostgres(row: string | undefined): LocalPostgres | undefined {
+function parsePostgres(row: string | undefined): Omit<LocalPostgres, 'hasData'> | undefined {
   if (row === undefined) return undefined
   const [version, port, addresses = '', hasRole, hasDatabase] = row.split('|')
   return {
@@ -101,48 +105,5 @@ function parsePostgres(row: string | undefined): LocalPostgres | undefined {
     listenAddresses: addresses.split(/[\s,]+/).filter((address) => address !== ''),
     hasRole: hasRole === 't',
     hasDatabase: hasDatabase === 't',
-  }
-}
-
-/** Looks up the name of the site, and reads the database at `databaseUrl` if there is one. */
-export async function readSurroundings(
-  site: string,
-  databaseUrl: string | undefined,
-): Promise<Surroundings> {
-  const isSiteInDns = await lookup(site).then(
-    () => true,
-    () => false,
-  )
-  const database =
-    databaseUrl === undefined
-      ? undefined
-      : await readDatabase(databaseUrl).catch((error: unknown) => ({ problem: findCause(error) }))
-  return { isSiteInDns, database, now: Date.now() }
-}
-
-function findCause(error: unknown): string {
-  const cause =
-    error instanceof Error && systemCode(error) === 'DATABASE_UNAVAILABLE' && error.cause
-  return errorMessage(cause || error)
-}
-
-async function readDatabase(source: string): Promise<RemoteDatabase> {
-  const log = createLog('silent', 'setup')
-  const database = await connectDatabase({ source, applicationName: 'atelier setup', log })
-  try {
-    const askedAt = Date.now()
-    const [row] = await database.query<{ now: Date }>('select clock_timestamp() as now')
-    const clockAheadMs = clockAhead(row?.now ?? new Date(), { askedAt, answeredAt: Date.now() })
-    const hasData = (await appliedMigrations(database)).length > 0
-    const users = hasData ? await new PostgresUserStore({ database }).list() : []
-    const nodes = hasData ? await new PostgresNodeStore({ database }).all() : []
-    return {
-      hasData,
-      clockAheadMs,
-      users: users.flatMap(({ name, uid, lock }) => (lock || uid === null ? [] : [{ name, uid }])),
-      onlineNodes: nodes.filter(({ leased, leftAt }) => leased && !leftAt).map(({ name }) => name),
-    }
-  } finally {
-    await database.close()
   }
 }

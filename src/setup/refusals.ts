@@ -25,8 +25,11 @@ export function findServerRefusal(
   }
   // Until the secrets are written, nothing depends on the kind of the site.
   if (!hasBegun(input, 'secrets')) return undefined
+  const successor = server.read(PATHS.replacedBy)?.toString().trim()
+  if (successor !== undefined && origin.kind !== 'join')
+    return `${successor} has replaced this server as the first one. To make this one an ordinary node, run: atelier setup --follow ${successor}`
   if (record.origin === 'join' && origin.kind !== 'join')
-    return 'This server has joined a cluster. To continue or to update its settings, run: atelier setup --join FILE'
+    return 'This server has joined a cluster, so change the site on its first server. To continue or to update this one, add --join FILE, or --follow with the address of the first server.'
   if (record.origin !== 'join' && origin.kind === 'join')
     return 'This server has a site of its own, so it cannot join another one. Use a fresh server.'
   if (record.origin === 'new' && origin.kind === 'restore')

@@ -1,6 +1,9 @@
 import type { Account } from '../system/accounts/accounts.ts'
 import type { PackageManager } from '../system/package-manager.ts'
 
+/** A setting of a restored database: when it was created, in ms since 1970. Of two databases of a cluster, the later one counts. */
+export const FIRST_SINCE = 'atelier.first_since'
+
 /** A read-only view of the server that setup plans for. */
 export interface Server {
   readonly packageManager: PackageManager
@@ -44,12 +47,18 @@ export interface LocalPostgres {
   /** Whether a role and a database have the name atelier. */
   readonly hasRole: boolean
   readonly hasDatabase: boolean
+  /** Whether that database has Atelier's tables. */
+  readonly hasData: boolean
 }
 
 /** What setup has found out over the network before it plans. */
 export interface Surroundings {
   /** Whether the name of the site has an address. */
   readonly isSiteInDns: boolean
+  /** Whether the names in the domain of web apps have one. */
+  readonly areAppsInDns?: boolean
+  /** The database of this server's node before this run, if it answers. */
+  readonly ownDatabase?: RemoteDatabase | undefined
   /** The database that the administrator has given, or that of the cluster to join. */
   readonly database?: RemoteDatabase | { readonly problem: string } | undefined
   /** The current time, in ms since 1970. */
@@ -60,7 +69,16 @@ export interface RemoteDatabase {
   readonly hasData: boolean
   /** By how many ms this server's clock is ahead. */
   readonly clockAheadMs: number
-  /** The users who are not locked. */
-  readonly users: readonly { readonly name: string; readonly uid: number }[]
-  readonly onlineNodes: readonly string[]
+  readonly users: readonly {
+    readonly name: string
+    readonly uid: number
+    readonly isLocked?: boolean
+  }[]
+  readonly nodes: readonly {
+    readonly name: string
+    readonly url: string
+    readonly isOnline: boolean
+  }[]
+  /** The value of `FIRST_SINCE`; 0 for a site's first database. */
+  readonly firstSince: number
 }

@@ -3,15 +3,17 @@ import { z } from 'zod'
 import { type Config, dataPaths } from '../config.ts'
 import { type Answers, answersSchema } from './answers.ts'
 import { listValues, parseConfig, parseTable } from './config-text.ts'
+import { accountSchema, listLocalAccounts } from './local-accounts.ts'
 import { NODE_ACCOUNT, PATHS } from './paths.ts'
-import type { Server } from './server.ts'
+import type { RemoteDatabase, Server } from './server.ts'
 
 const ids = z.object({ uid: z.int().positive(), gid: z.int().positive() })
 const readers = z.enum(['all', 'node', 'root'])
 
 const siteSchema = z.object({
   format: z.literal('atelier-site'),
-  formatVersion: z.literal(1),
+  /** Setup of 0.5.0 must refuse a site with an authority, which it would leave out. */
+  formatVersion: z.literal([1, 2]),
   answers: answersSchema,
   config: z.object({ text: z.string(), readers }),
   clusterKey: z.string(),
@@ -25,8 +27,15 @@ const siteSchema = z.object({
   nodeAccount: ids,
   /** The first administrator, unless the account comes from a directory. */
   admin: ids.extend({ name: z.string(), home: z.string() }).optional(),
-  /** The site's certificate, if it is self-signed. */
+  /** The local accounts of the site's users. */
+  accounts: z.array(accountSchema).readonly().optional(),
+  /** The site's certificate and its key, if it is self-signed. */
   certificate: z.string().optional(),
+  certificateKey: z.string().optional(),
+  /** The authority of a cluster, in PEM. */
+  authority: z.object({ certificate: z.string(), key: z.string() }).optional(),
+  /** The addresses of the cluster's nodes. */
+  addresses: z.array(z.string()).readonly().optional(),
 })
 
 /** What another server needs to join a site or to replace its server. It is as secret as a backup, which contains it. */
@@ -42,7 +51,7 @@ export function parseSiteDescription(value: unknown, source: string): Site {
 }
 
 /** Describes the site as this server's files have it now. Throws an Error if they are not where setup has put them. */
-export function describeSite(server: Server, answers: Answers): Site {
+export function describeSite(server: Server, answers: Answers, database?: RemoteDatabase): Site {
   const read = (path: string) => {
     const content = server.read(path)
     if (content === undefined) throw new Error(`${path} does not exist.`)
@@ -58,20 +67,33 @@ export function describeSite(server: Server, answers: Answers): Site {
   const node = server.account(NODE_ACCOUNT)
   if (node === undefined) throw new Error(`The account ${NODE_ACCOUNT} does not exist.`)
   const isSelfSigned = answers.certificate?.kind === 'self-signed'
+  const admin = findLocalAdmin(server, answers)
+  const users = [...(database?.users ?? []), ...(admin ? [admin] : [])]
+  const authority =
+    config.peer.ca_file === PATHS.authority
+      ? { certificate: read(PATHS.authority).toString(), key: read(PATHS.authorityKey).toString() }
+      : undefined
   return {
     format: 'atelier-site',
-    formatVersion: 1,
+    formatVersion: authority === undefined ? 1 : 2,
     answers: { ...answers, site: findHost(config) ?? answers.site },
     config: { text, readers: readersOf(PATHS.config) },
     clusterKey: read(PATHS.clusterKey).toString(),
     databaseUrl: forOtherServers(read(PATHS.databaseUrl).toString().trim(), answers, config),
     files: [...named]
-      .filter((path) => isInConfigFolder(path) && server.stat(path)?.isFile)
+      .filter(
+        (path) =>
+          isInConfigFolder(path) && !path.startsWith(PATHS.clusterTls) && server.stat(path)?.isFile,
+      )
       .map((path) => ({ path, base64: read(path).toString('base64'), readers: readersOf(path) })),
     nodeName: findNodeName(server, config),
     nodeAccount: { uid: node.uid, gid: node.gid },
-    admin: findLocalAdmin(server, answers),
+    admin,
+    accounts: listLocalAccounts(server, config, users),
     certificate: isSelfSigned ? server.read(PATHS.certificate)?.toString() : undefined,
+    certificateKey: isSelfSigned ? server.read(PATHS.certificateKey)?.toString() : undefined,
+    authority,
+    addresses: database?.nodes.map(({ url }) => new URL(url).hostname),
   }
 }
 
@@ -100,9 +122,18 @@ function findHost({ routing }: Config): string | undefined {
   return routing.public_url === undefined ? undefined : new URL(routing.public_url).hostname
 }
 
-function forOtherServers(url: string, { database }: Answers, { node }: Config): string {
-  if (database === 'given' || node.url === undefined) return url
-  return url.replace('@127.0.0.1:', `@${new URL(node.url).hostname}:`)
+/** Returns the URL of the database that the first server of a cluster has at this address. */
+export function withDatabaseHost(url: string, address: string): string {
+  return url.replace(/@[^@:/]+(?=:\d+\/[^@]*$)/, `@${address}`)
+}
+
+function forOtherServers(url: string, { database }: Answers, { node, peer }: Config): string {
+  if (database === 'given' || node.url === undefined || !url.includes('@127.0.0.1:')) return url
+  const tls = `${url.includes('?') ? '&' : '?'}sslmode=verify-full&sslrootcert=${PATHS.authority}`
+  return (
+    withDatabaseHost(url, new URL(node.url).hostname) +
+    (peer.ca_file === PATHS.authority ? tls : '')
+  )
 }
 
 function findLocalAdmin(server: Server, { signIn }: Answers): Site['admin'] {

@@ -32,6 +32,8 @@ export type Origin =
       readonly madeAt: string
       readonly clusterKey: string
       readonly site: Site | undefined
+      /** True if a node of that site becomes its first server. */
+      readonly isPromotion?: boolean
     }
 
 export interface PlanInput extends SetupRequest, Surroundings {
@@ -66,6 +68,8 @@ export interface Step {
 export interface StepPlan {
   readonly actions?: readonly (Action | false | undefined)[]
   readonly conflicts?: readonly (string | false | undefined)[]
+  /** What the record has once the step is done. */
+  readonly notes?: Pick<SetupRecord, 'basis' | 'displaced' | 'accounts'>
 }
 
 export type Action = RunAction | WriteAction
@@ -77,6 +81,8 @@ export interface RunAction {
   readonly input?: string
   readonly secret?: string
   readonly mayFail?: boolean
+  /** A lock file. While the command fails and names it, setup waits and tries again. */
+  readonly waitsFor?: string
   /** True to show only its errors. */
   readonly isQuiet?: boolean
   /** A command that restores the earlier state after a failure. */

@@ -57,12 +57,17 @@ export async function backUp(
   })
 }
 
+/** True for the name that a backup gets in a directory. These names sort by time. */
+export function isDatedBackup(name: string): boolean {
+  return DATED_NAME.test(name)
+}
+
 /** Deletes all but the newest `count` backups of a directory, and returns their paths. Files with other names stay. */
 export async function removeOldBackups(
   directory: string,
   count: number,
 ): Promise<readonly string[]> {
-  const names = (await readdir(directory)).filter((name) => DATED_NAME.test(name))
+  const names = (await readdir(directory)).filter(isDatedBackup)
   const old = names
     .toSorted()
     .slice(0, -count)

@@ -27,7 +27,9 @@ t.test('the help explains how to run its examples with npm', (t) => {
 t.test('messages name commands in the form that works in a checkout', (t) => {
   const files = readdirSync(join(PROJECT, 'src'), { recursive: true, encoding: 'utf8' })
   // Setup refuses a server without the package, so its server always has the command.
-  for (const file of files.filter((name) => name.endsWith('.ts') && !name.startsWith('setup/'))) {
+  for (const file of files.filter(
+    (name) => name.endsWith('.ts') && !/^(cli\/)?setup\//.test(name),
+  )) {
     const text = readFileSync(join(PROJECT, 'src', file), 'utf8')
     const advice = /.*(?:run|see|root|(?:one|it) with): (?:atelier|npm) .*/i.exec(text)
     t.equal(advice?.[0], undefined, `${file} needs ownCommand()`)

@@ -19,7 +19,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   [/^(apps\/(examples|real-checks|slurm)|kubernetes\/apps)\./, 'test/long/apps/install.sh'],
   [/^browser\/web-apps\./, 'test/long/browser/install-frameworks.js'],
   [
-    /^(chaos\/|installation\/(deb|team-upgrade)\.|maintenance\/earlier|tour\/|upgrade\/(?!assets\.))/,
+    /^(chaos\/|installation\/(deb|team-upgrade)\.|maintenance\/earlier|setup\/second-day\.|tour\/|upgrade\/(?!assets\.))/,
     BUILD_RELEASES,
     LAST_RELEASE.version,
   ],
@@ -30,7 +30,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   ],
   [/^coreutils\//, 'test/long/coreutils/install.sh'],
   [
-    /^(course\/|setup\/three-nodes\.|systems\/rpm-setup\.)/,
+    /^(course\/|setup\/(second-day|three-nodes)\.|systems\/rpm-setup\.)/,
     'test/fixtures/hosts/debian-root.sh',
     TEST_CACHE,
     'python3 r-base-core',

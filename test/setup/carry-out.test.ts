@@ -69,3 +69,12 @@ t.test('a failed command is undone, named, and ends the run', async (t) => {
   t.strictSame(readdirSync(path('')), ['record'])
   t.equal(record()?.steps['s0']?.isDone, false)
 })
+
+t.test('waits while another program holds the lock of a command', async (t) => {
+  const { path, printed, carryOut } = workplace(t)
+  const onceLocked =
+    'test -e "$0" || { touch "$0"; echo "Could not get lock /lists/lock" >&2; exit 100; }'
+  await carryOut([{ ...run('sh', '-c', onceLocked, path('tried')), waitsFor: '/lists/lock' }])
+  t.match(printed.at(-1), 'Another program holds /lists/lock')
+  await t.rejects(carryOut([{ ...run('false'), waitsFor: '/lists/lock' }]), /has failed/)
+})

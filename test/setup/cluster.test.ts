@@ -6,7 +6,9 @@ import { CLUSTER, commandsOf, EMPTY_DATABASE, Machine, stepsOf } from './fixture
 const SITE_FILE = '/root/site.atelier'
 const MARKER = '/home/.atelier-homes'
 const FIRST = { answers: { cluster: CLUSTER }, siteFile: SITE_FILE }
-const RUNNING = { ...EMPTY_DATABASE, hasData: true, onlineNodes: ['node-1'] }
+const DEBIAN = { name: 'debian', gid: 100, home: '/home/debian', shell: '/bin/sh' }
+const online = (name: string) => ({ name, url: 'https://10.0.0.11:8788', isOnline: true })
+const RUNNING = { ...EMPTY_DATABASE, hasData: true, nodes: [online('node-1')] }
 
 function siteOf({ server }: Machine): Site {
   return parseSiteDescription(JSON.parse(server.text(SITE_FILE)), SITE_FILE)
@@ -53,17 +55,17 @@ t.test("a later cluster keeps the administrator's lines, and never replaces them
   const own = '\n# Ours\n[server]\nconnections = 500 # enough\n'
   machine.server.put(PATHS.config, machine.server.text(PATHS.config) + own)
   t.strictSame(stepsOf(machine.setUp(FIRST)), [
+    'authority',
     'cluster',
     'open-database',
     'services',
+    'first-server',
+    'recent-backups',
+    'new-backup',
     'site-file',
     'doctor',
   ])
   t.match(machine.server.text(PATHS.config), `${own}host = "0.0.0.0"\n`)
-  t.match(
-    machine.plan({ answers: { site: 'new.example.org' } }).conflicts[0],
-    'atelier.toml was edited',
-  )
 })
 
 t.test('with a load balancer there is no nginx, and nodes trust only the balancer', async (t) => {
@@ -97,17 +99,18 @@ t.test('a node joins with the key, the files and the settings, but its own addre
   const first = firstServer('site.logo_file = "/etc/atelier/logo.png"')
   const second = otherServer()
   const plan = second.setUp(joining(siteOf(first)))
-  for (const path of [PATHS.clusterKey, '/etc/atelier/logo.png'])
+  for (const path of [PATHS.clusterKey, PATHS.authority, '/etc/atelier/logo.png'])
     t.strictSame(second.server.read(path), first.server.read(path), path)
-  t.match(second.server.text(PATHS.databaseUrl), '@10.0.0.11:5432/atelier')
-  t.equal(plan.context?.config.node.url, 'http://10.0.0.12:8787')
+  t.match(second.server.text(PATHS.databaseUrl), '@10.0.0.11:5432/atelier?sslmode=verify-full&')
+  t.not(second.server.text(PATHS.nodeKey), first.server.text(PATHS.nodeKey))
+  t.equal(plan.context?.config.node.url, 'https://10.0.0.12:8788')
   t.strictSame(plan.context?.config.server.trusted_proxies, [])
-  t.notMatch(commandsOf(plan).join(), /nginx|postgres|backup/)
+  t.notMatch(commandsOf(plan).join(), /nginx|postgres|atelier-backup/)
   t.match(commandsOf(plan).join('\n'), /useradd .*--uid 1000 .*shared-home.*systemctl restart/s)
   t.strictSame(second.plan(joining(siteOf(first))).steps, [])
 
   first.server.put(PATHS.config, `${first.server.text(PATHS.config)}[log]\nlevel = "debug"\n`)
-  t.strictSame(stepsOf(first.setUp(FIRST)), ['site-file'])
+  t.strictSame(stepsOf(first.setUp(FIRST)), ['first-server', 'site-file'])
   t.equal(second.setUp(joining(siteOf(first))).context?.config.log.level, 'debug')
 })
 
@@ -117,11 +120,15 @@ t.test('a join is refused without the homes, the uids, the clock or its own name
   const cases: [change: (machine: Machine) => unknown, database: object, message: string][] = [
     [({ server }) => server.files.delete(MARKER), {}, `does not see ${MARKER}`],
     [() => undefined, { clockAheadMs: -6000 }, '6 s behind'],
-    [() => undefined, { onlineNodes: ['node-2'] }, 'a node named node-2 already'],
+    [() => undefined, { nodes: [online('node-2')] }, 'a node named node-2 already'],
     [() => undefined, bob, 'bob has 1001 in the cluster, but no account here'],
     [({ server }) => server.addAccount('bob', 1002), bob, 'but 1002 here'],
     [({ server }) => server.addAccount('ada', 1002), {}, 'ada has 1000 in the cluster'],
-    [({ server }) => server.addAccount('debian', 1000), {}, 'which belongs to debian here'],
+    [
+      ({ server }) => server.accounts.push({ ...DEBIAN, uid: 1000 }),
+      {},
+      'which belongs to debian here',
+    ],
     [
       ({ server }) => [server.addAccount('eve', 1003), server.addFolder('/home/eve', 1004)],
       {},
@@ -171,17 +178,17 @@ t.test('a restore has the old key, name and password, and precedes the first sta
     commandsOf(plan).join('\n'),
     /^atelier restore \/b.gz$.*hba_file.*restart atelier-launcher/ms,
   )
-  t.match(plan.context?.config.node, { name: 'node-1', url: 'http://10.0.0.12:8787' })
+  t.match(plan.context?.config.node, { name: 'node-1', url: 'https://10.0.0.12:8788' })
   for (const path of [PATHS.clusterKey, PATHS.databaseUrl])
     t.equal(spare.server.text(path), lost.server.text(path), path)
 
   t.match(spare.plan().conflicts.join(), 'The restore on this server is not finished')
   t.ok(commandsOf(spare.setUp(restoring(site))).includes('atelier restore /b.gz --replace'))
   t.strictSame([spare.plan(restoring(site)).steps, spare.plan().steps], [[], []])
-  t.match(
-    spare.plan({ answers: { site: 'new.example.org' } }).conflicts[0],
-    'atelier.toml was edited',
-  )
+  spare.server.files.delete(PATHS.config)
+  const anew = spare.setUp({ answers: { site: 'new.example.org' } })
+  t.match(anew.context?.config, { node: { name: 'node-1' }, routing: { node: 'node-1' } })
+  t.equal(spare.server.stat(PATHS.config)?.mode, 0o644, 'a file that was moved away')
 })
 
 t.test('a restore leaves a database alone that has survived', async (t) => {

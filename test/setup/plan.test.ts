@@ -152,7 +152,13 @@ t.test('another certificate repeats only its steps, and no edited file is replac
   const machine = new Machine()
   machine.setUp()
   const certbot = { answers: { certificate: { kind: 'certbot' } } } as const
-  t.strictSame(stepsOf(machine.plan(certbot)), ['packages', 'certificate', 'nginx', 'doctor'])
+  t.strictSame(stepsOf(machine.plan(certbot)), [
+    'packages',
+    'certificate',
+    'nginx',
+    'new-backup',
+    'doctor',
+  ])
   t.match(machine.plan({ ...certbot, isSiteInDns: false }).conflicts[0], 'has no address')
   machine.server.put('/etc/nginx/snippets/atelier-proxy.conf', 'edited')
   t.strictSame(machine.plan(certbot).conflicts, [], 'setup has nothing new for that file')

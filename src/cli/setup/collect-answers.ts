@@ -4,6 +4,7 @@ import { type Answers, DEFAULT_ADMIN_GROUP } from '../../setup/answers.ts'
 import {
   parseAccountName,
   parseAddresses,
+  parseAppDomain,
   parseChoice,
   parseIssuer,
   parseList,
@@ -14,11 +15,15 @@ import {
 } from '../../setup/parse-answers.ts'
 import { PATHS } from '../../setup/paths.ts'
 import type { PlanInput, SetupRequest } from '../../setup/step.ts'
+import { checksPasswords } from '../../setup/steps/accounts.ts'
 import { createsAdmin } from '../../setup/steps/administrator.ts'
 import { findOpenHomes, hasDecidedHomes } from '../../setup/steps/homes.ts'
 import { type Questions, readSecret, readTextFile } from './questions.ts'
 
-type Known = Pick<PlanInput, 'server' | 'record' | 'origin'>
+export interface Known extends Pick<PlanInput, 'server' | 'record' | 'origin'> {
+  /** True if the answers in the record belong to a site or a role that this server has left. */
+  readonly isReopened?: boolean
+}
 
 const NAMED_HOMES = 5
 const OPENID_FLAGS = ['issuer', 'clientId', 'clientSecretFile', 'groups', 'adminGroup'] as const
@@ -46,7 +51,7 @@ export async function collectAnswers(questions: Questions, known: Known): Promis
     ] as const
     questions.refuse(fixed, 'does not apply, because the backup has the configuration')
   }
-  const earlier = record?.answers ?? origin.site?.answers
+  const earlier = (known.isReopened ? undefined : record?.answers) ?? origin.site?.answers
   const site = await questions.answer('site', {
     text: 'Host name of the site, such as workbench.example.org',
     parse: parseSite,
@@ -59,9 +64,14 @@ export async function collectAnswers(questions: Questions, known: Known): Promis
     site,
     signIn,
     certificate: await collectCertificate(questions, earlier?.certificate, hasBalancer),
+    apps: collectApps(questions, earlier?.apps, site),
     database: questions.flags.databaseUrlFile ? 'given' : (earlier?.database ?? 'local'),
     homes: questions.option('homes', parsePlainPath) ?? earlier?.homes ?? '/home',
-    ides: ides ?? earlier?.ides ?? IDE_NAMES,
+    ides:
+      ides ??
+      (origin.kind === 'restore' ? record?.answers.ides : undefined) ??
+      earlier?.ides ??
+      IDE_NAMES,
     settings: questions.option('settings', readTextFile) ?? earlier?.settings ?? '',
     cluster,
   }
@@ -119,6 +129,28 @@ async function collectSignIn(
       standard: DEFAULT_ADMIN_GROUP,
     }),
   }
+}
+
+function collectApps(
+  questions: Questions,
+  earlier: Answers['apps'],
+  site: string,
+): Answers['apps'] {
+  const domain =
+    questions.option('appDomain', (text) => parseAppDomain(text, site)) ?? earlier?.domain
+  if (domain === undefined) {
+    questions.refuse(['appCertificateFile', 'appKeyFile'], 'needs --app-domain')
+    return undefined
+  }
+  const before = earlier?.certificate
+  const certificateFile =
+    questions.option('appCertificateFile', parsePlainPath) ?? before?.certificateFile
+  const keyFile = questions.option('appKeyFile', parsePlainPath) ?? before?.keyFile
+  if (certificateFile !== undefined && keyFile !== undefined)
+    return { domain, certificate: { certificateFile, keyFile } }
+  questions.refuse(['appCertificateFile'], 'needs --app-key-file')
+  questions.refuse(['appKeyFile'], 'needs --app-certificate-file')
+  return { domain }
 }
 
 async function collectCluster(
@@ -202,9 +234,10 @@ export async function askToCloseHomes(
 /** Returns the secrets that this run needs. A dry run asks for none. */
 export async function collectSecrets(
   questions: Questions,
-  { signIn, cluster }: Answers,
+  answers: Answers,
   known: Known,
 ): Promise<SetupRequest['secrets']> {
+  const { signIn } = answers
   const { origin, server } = known
   const secret = (...[name, ...rest]: Parameters<Questions['secret']>) =>
     questions.flags.dryRun && !questions.flags[name]
@@ -218,11 +251,9 @@ export async function collectSecrets(
       : await secret('clientSecretFile', 'Client secret')
     return { databaseUrl, clientSecret: clientSecret?.trim() }
   }
-  // Without a load balancer, only the first server checks passwords.
-  const checksPasswords = origin.kind !== 'join' || (cluster?.balancers.length ?? 0) > 0
   const text = `Password for the new account ${signIn.admin}`
   const adminPassword =
-    checksPasswords && createsAdmin(known, signIn.admin)
+    checksPasswords({ answers, origin }) && createsAdmin(known, signIn.admin)
       ? await secret('adminPasswordFile', text, { isNew: true })
       : questions.option('adminPasswordFile', readSecret)
   return { databaseUrl, adminPassword }

@@ -13,6 +13,9 @@ type TextFlag =
   | 'keyFile'
   | 'email'
   | 'acmeServer'
+  | 'appDomain'
+  | 'appCertificateFile'
+  | 'appKeyFile'
   | 'databaseUrlFile'
   | 'homes'
   | 'closeHomes'
@@ -23,11 +26,15 @@ type TextFlag =
   | 'balancer'
   | 'siteFile'
   | 'join'
+  | 'follow'
   | 'restore'
 
 /** The options of `atelier setup`, as they were typed. */
 export type SetupFlags = Readonly<
-  Partial<Record<TextFlag, string> & Record<'cluster' | 'dryRun', boolean>>
+  Partial<
+    Record<TextFlag, string> &
+      Record<'cluster' | 'dryRun' | 'promote' | 'remove' | 'checkFirst', boolean>
+  >
 >
 
 export type FlagName = keyof SetupFlags

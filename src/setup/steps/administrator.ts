@@ -1,4 +1,5 @@
 import type { Account } from '../../system/accounts/accounts.ts'
+import { DEFAULT_ADMIN_GROUP } from '../answers.ts'
 import { hashInputs } from '../record.ts'
 import {
   type PlanInput,
@@ -12,11 +13,20 @@ import {
 const STEP = 'admin-account'
 
 /** True if setup creates the account of the first administrator, or was interrupted while it did so. */
-export function createsAdmin(input: Pick<PlanInput, 'server' | 'record'>, name: string): boolean {
+export function createsAdmin(
+  input: Pick<PlanInput, 'server' | 'record' | 'origin'>,
+  name: string,
+): boolean {
+  if (isOfSite(input, name)) return false
   const earlier = input.record?.steps[STEP]
   const isSame = earlier?.inputs === hashInputs(name)
   if (isSame && earlier.isDone) return false
   return input.server.account(name) === undefined || (isSame && wasInterrupted(input, STEP))
+}
+
+/** True if the account comes with those of the other users. */
+function isOfSite({ origin }: Pick<PlanInput, 'origin'>, name: string): boolean {
+  return origin.site?.accounts?.some((account) => account.name === name) === true
 }
 
 /** Creates the first administrator's account. An account that exists keeps its password. */
@@ -30,6 +40,13 @@ export function adminAccountStep(context: StepContext): Step | undefined {
     inputs: name,
     plan() {
       const account = server.account(name)
+      const secret = secrets.adminPassword
+      const setPassword = secret !== undefined && {
+        ...run('chpasswd'),
+        input: `${name}:${secret}\n`,
+        secret,
+      }
+      if (isOfSite(context, name)) return { actions: [setPassword] }
       if (!createsAdmin(context, name)) {
         const isSystem = account !== undefined && account.uid < config.launcher.minimum_uid
         const conflict = `${name} is an account of the system, which cannot have sessions. Name a person's account in --admin.`
@@ -37,12 +54,7 @@ export function adminAccountStep(context: StepContext): Step | undefined {
       }
       const { conflicts = [], actions = [] } =
         account === undefined ? planAccount(context, name) : planHome(context, account)
-      const secret = secrets.adminPassword
-      const input = `${name}:${secret}\n`
-      return {
-        conflicts,
-        actions: [...actions, secret !== undefined && { ...run('chpasswd'), input, secret }],
-      }
+      return { conflicts, actions: [...actions, setPassword] }
     },
   }
 }
@@ -90,7 +102,8 @@ function planAccount({ answers, origin, server }: StepContext, name: string): St
 }
 
 /** Adds the first administrator to the group of administrators. */
-export function adminGroupStep({ answers, config, server }: StepContext): Step | undefined {
+export function adminGroupStep(context: StepContext): Step | undefined {
+  const { answers, config, server } = context
   const { method, admin_group: group } = config.auth
   if (answers.signIn.method !== 'pam' || method !== 'pam' || group === undefined) return undefined
   const name = answers.signIn.admin
@@ -99,11 +112,14 @@ export function adminGroupStep({ answers, config, server }: StepContext): Step |
     title: `The group ${group}`,
     inputs: name,
     plan: () => ({
-      actions: [
-        // The id of a system group leaves the next user's id free for that user's own group.
-        server.group(group) === undefined && run('groupadd', '--system', group),
-        !server.groupsOf(name).includes(group) && run('gpasswd', '--add', name, group),
-      ],
+      actions:
+        isOfSite(context, name) && group === DEFAULT_ADMIN_GROUP
+          ? []
+          : [
+              // The id of a system group leaves the next user's id free for that user's own group.
+              server.group(group) === undefined && run('groupadd', '--system', group),
+              !server.groupsOf(name).includes(group) && run('gpasswd', '--add', name, group),
+            ],
     }),
   }
 }

@@ -2,7 +2,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { dirname } from 'node:path'
 import { tryOr } from '../../system/fallbacks.ts'
-import type { Answers } from '../answers.ts'
+import type { Answers, CertificateFiles } from '../answers.ts'
 import { PATHS } from '../paths.ts'
 import {
   run,
@@ -14,11 +14,6 @@ import {
 } from '../step.ts'
 
 type Certificate = NonNullable<Answers['certificate']>
-
-interface CertificateFiles {
-  readonly certificateFile: string
-  readonly keyFile: string
-}
 
 /** Nothing renews a self-signed certificate, and Apple's systems accept no longer time. */
 const SELF_SIGNED_DAYS = 825
@@ -35,7 +30,7 @@ export function certificateFiles(site: string, certificate: Certificate): Certif
 /** Gets or checks the certificate of the site. A node that joins only learns to trust a self-signed one. */
 export function certificateStep(context: StepContext): Step | undefined {
   const { answers, origin } = context
-  const { site, certificate } = answers
+  const { site, certificate, apps } = answers
   const step = { name: 'certificate', title: 'The certificate' }
   if (origin.kind === 'join') {
     const text = origin.site.certificate
@@ -45,12 +40,30 @@ export function certificateStep(context: StepContext): Step | undefined {
   if (certificate === undefined) return undefined
   return {
     ...step,
-    inputs: { site, certificate },
+    inputs: { site, certificate, apps },
     plan() {
-      if (certificate.kind === 'files') return { conflicts: [checkFiles(context, certificate)] }
-      return certificate.kind === 'certbot' ? certbot(context, certificate) : selfSigned(context)
+      const { actions = [], conflicts = [] } =
+        certificate.kind === 'files'
+          ? { conflicts: [checkFiles(context, certificate, site)] }
+          : certificate.kind === 'certbot'
+            ? certbot(context, certificate)
+            : selfSigned(context)
+      return { actions, conflicts: [...conflicts, checkApps(context, certificate)] }
     },
   }
+}
+
+function checkApps(context: StepContext, certificate: Certificate): string | undefined {
+  const { apps } = context.answers
+  if (apps === undefined) return undefined
+  const options = '--app-certificate-file FILE --app-key-file FILE'
+  if (apps.certificate !== undefined)
+    return checkFiles(context, apps.certificate, `*.${apps.domain}`)
+  if (certificate.kind === 'certbot')
+    return `A certificate for *.${apps.domain} needs a proof in your DNS, which setup cannot give. Get one with certbot's plugin for your DNS, and add ${options}.`
+  const problem =
+    certificate.kind === 'files' ? checkFiles(context, certificate, `*.${apps.domain}`) : undefined
+  return problem && `${problem} For a separate certificate, add ${options}.`
 }
 
 /** The doctor opens the site as a browser does, so its server must trust the certificate. */
@@ -63,10 +76,14 @@ function trust({ server }: StepContext, content: WriteAction['content']) {
 }
 
 function selfSigned(context: StepContext): StepPlan {
-  const { site } = context.answers
+  const { site, apps } = context.answers
+  const earlier = context.origin.site
+  // Browsers and the other nodes know that certificate.
+  const isKept = earlier?.answers.site === site && earlier.answers.apps?.domain === apps?.domain
+  const { certificate, certificateKey } = isKept && earlier.certificateKey ? earlier : {}
   const keys = dirname(PATHS.certificateKey)
   const extensions = [
-    `subjectAltName=${isIP(site) ? 'IP' : 'DNS'}:${site}`,
+    `subjectAltName=${isIP(site) ? 'IP' : 'DNS'}:${site}${apps ? `,DNS:*.${apps.domain}` : ''}`,
     // Servers trust this certificate, so it must not be able to sign others.
     'basicConstraints=critical,CA:FALSE',
     'extendedKeyUsage=serverAuth',
@@ -80,8 +97,12 @@ function selfSigned(context: StepContext): StepPlan {
   return {
     actions: [
       context.server.stat(keys) === undefined && run('install', '-d', '-m', '700', keys),
-      write(PATHS.certificateKey, { outputOf: ['openssl', 'genrsa', '2048'] }, 'root'),
-      write(PATHS.certificate, { outputOf: request }),
+      write(
+        PATHS.certificateKey,
+        certificateKey ?? { outputOf: ['openssl', 'genrsa', '2048'] },
+        'root',
+      ),
+      write(PATHS.certificate, certificate ?? { outputOf: request }),
       ...trust(context, { outputOf: ['cat', PATHS.certificate] }),
     ],
   }
@@ -117,8 +138,9 @@ function certbot(
 }
 
 function checkFiles(
-  { answers: { site }, server, now }: StepContext,
+  { server, now }: StepContext,
   { certificateFile, keyFile }: CertificateFiles,
+  site: string,
 ): string | undefined {
   const missing = [certificateFile, keyFile].find((path) => !server.stat(path)?.isFile)
   if (missing !== undefined) return `There is no file ${missing}.`
@@ -129,7 +151,11 @@ function checkFiles(
   if (key === undefined) return `${keyFile} has no key in PEM format, or the key has a passphrase.`
   if (!certificate.checkPrivateKey(key))
     return `${keyFile} does not match the first certificate in ${certificateFile}. Put the server's own certificate before the intermediate ones.`
-  if ((isIP(site) ? certificate.checkIP(site) : certificate.checkHost(site)) === undefined)
+  if (
+    (isIP(site)
+      ? certificate.checkIP(site)
+      : certificate.checkHost(site.replace('*', 'any-app'))) === undefined
+  )
     return `${certificateFile} is not valid for ${site}, only for ${certificate.subjectAltName ?? certificate.subject}.`
   if (Date.parse(certificate.validTo) <= now)
     return `${certificateFile} expired on ${certificate.validTo}. Renew it.`

@@ -1,18 +1,33 @@
 import { dirname, join } from 'node:path'
 import ipaddr from 'ipaddr.js'
 import type { Config } from '../../config.ts'
-import type { Settings } from '../config-text.ts'
-import { isUnedited } from '../decide-write.ts'
-import { NODE_PORT, PATHS } from '../paths.ts'
-import { findNodeName, findReaders } from '../site.ts'
+import type { Table } from '../../config/settings.ts'
+import { parseConfig } from '../config-text.ts'
+import { NODE_PORT, PATHS, PEER_PORT } from '../paths.ts'
+import { findNodeName, hasNodeRun } from '../site.ts'
 import { hasBegun, type PlanInput, type Step, type StepContext, write } from '../step.ts'
+import { writeConfig } from '../write-config.ts'
 import { findRemoteUrl, isLoopbackUrl } from './secrets.ts'
 
 const LOOPBACK = /^(127\.|::1$)/
 const MARKER_TEXT = 'Atelier starts sessions only while it sees this file (launcher.home_marker).\n'
 
-export function clusterInputs({ answers }: PlanInput): unknown {
-  return answers.cluster
+const NEEDS_PEER_SOCKET = `[Unit]
+Wants=atelier-peer.socket
+After=atelier-peer.socket
+`
+
+export function clusterInputs(input: PlanInput): unknown {
+  return isEncrypted(input)
+    ? { ...input.answers.cluster, isEncrypted: true }
+    : input.answers.cluster
+}
+
+/** True for each cluster, except one whose site file comes from 0.5.0 and so has no authority. */
+export function isEncrypted({ answers, origin }: PlanInput): boolean {
+  return (
+    answers.cluster !== undefined && (origin.kind !== 'join' || origin.site.authority !== undefined)
+  )
 }
 
 /** Returns this server's address in the cluster's network. */
@@ -22,31 +37,49 @@ export function findOwnAddress({ answers, server }: PlanInput): string | undefin
   return server.addresses.find((address) => ipaddr.IPv4.parse(address).match(network))
 }
 
+/** Returns the nodes on other servers, as the database had them before this run. */
+export function listOtherNodes({ config, ownDatabase, server }: StepContext) {
+  const own = findNodeName(server, config)
+  return (ownDatabase?.nodes ?? []).filter(
+    ({ name, url }) => name !== own && !server.addresses.includes(new URL(url).hostname),
+  )
+}
+
 /** Returns the settings that make a node with this configuration part of the cluster. */
-export function clusterSettings(input: PlanInput, config: Config): Settings {
+export function clusterSettings(input: PlanInput, config: Config): Table {
   const { answers, origin, record, server } = input
   const address = findOwnAddress(input)
   if (answers.cluster === undefined || address === undefined) return {}
   const { balancers } = answers.cluster
-  const url = `http://${address}:${NODE_PORT}`
+  const tls = {
+    port: PEER_PORT,
+    certificate_file: PATHS.nodeCertificate,
+    key_file: PATHS.nodeKey,
+    ca_file: PATHS.authority,
+  }
+  const own = isEncrypted(input)
+    ? { node: { url: `https://${address}:${PEER_PORT}` }, peer: tls }
+    : { node: { url: `http://${address}:${NODE_PORT}` } }
   // Any local account can send a proxy's headers, so a node without nginx does not trust its own server.
   const hasNginx = origin.kind !== 'join' && answers.certificate !== undefined
   const replaced = record?.answers.cluster?.balancers.filter((proxy) => !balancers.includes(proxy))
-  const proxies = config.server.trusted_proxies.filter(
+  const { trusted_proxies: trusted } = (origin.site ? parseConfig(origin.site.config.text) : config)
+    .server
+  const proxies = trusted.filter(
     (proxy) => (hasNginx || !LOOPBACK.test(proxy)) && !replaced?.includes(proxy),
   )
-  if (origin.kind === 'join') {
-    const name = config.node.name === undefined ? {} : { name: server.hostname }
-    return { server: { trusted_proxies: proxies }, node: { url, ...name } }
-  }
+  if (origin.kind === 'join') return { server: { trusted_proxies: proxies }, ...own }
+  const wasJoined = origin.kind === 'restore' && origin.isPromotion === true
   const homes = config.accounts.uids === undefined ? answers.homes : config.accounts.homes
   return {
     cluster: { enabled: true },
     server: {
       host: '0.0.0.0',
-      ...(balancers.length > 0 && { trusted_proxies: [...new Set([...proxies, ...balancers])] }),
+      ...((balancers.length > 0 || wasJoined) && {
+        trusted_proxies: [...new Set([...proxies, ...balancers])],
+      }),
     },
-    node: { url },
+    ...own,
     routing:
       balancers.length > 0
         ? { mode: 'load-balancer' }
@@ -60,12 +93,24 @@ export function clusterStep(context: StepContext): Step | undefined {
   const { answers, config, configText, origin, server } = context
   if (answers.cluster === undefined) return undefined
   const { network, balancers } = answers.cluster
+  const admitted = `IPAddressDeny=any\nIPAddressAllow=${['localhost', network, ...balancers].join(' ')}`
+  const peerSocket = `[Unit]
+Description=Port of the Atelier node for other nodes
+PartOf=atelier.socket
+
+[Socket]
+ListenStream=0.0.0.0:${PEER_PORT}
+FileDescriptorName=peer
+Service=atelier.service
+Backlog=4096
+NoDelay=yes
+${admitted}
+`
   const socket = `# systemd admits only these addresses. Sessions reach the node on the loopback interface.
 [Socket]
 ListenStream=
 ListenStream=0.0.0.0:${NODE_PORT}
-IPAddressDeny=any
-IPAddressAllow=${['localhost', network, ...balancers].join(' ')}
+${admitted}
 `
   const marker = origin.site === undefined ? config.launcher.home_marker : undefined
   const needsMarker = marker !== undefined && server.stat(marker) === undefined
@@ -84,26 +129,28 @@ IPAddressAllow=${['localhost', network, ...balancers].join(' ')}
       ],
       actions: [
         needsMarker && write(marker, MARKER_TEXT),
-        context.record?.steps['configuration']?.isDone === true && {
-          ...write(PATHS.config, configText, findReaders(server, PATHS.config)),
-          existing: 'replace',
-          isEdited: !isUnedited(context, PATHS.config),
-        },
+        context.record?.steps['configuration']?.isDone === true && writeConfig(context, configText),
         write(`${PATHS.units}/atelier.socket.d/port.conf`, socket),
+        isEncrypted(context) && write(`${PATHS.units}/atelier-peer.socket`, peerSocket),
+        isEncrypted(context) &&
+          write(`${PATHS.units}/atelier.service.d/peer.conf`, NEEDS_PEER_SOCKET),
       ],
     }),
   }
 }
 
 function findConflicts(context: StepContext, network: string) {
-  const { config, server } = context
+  const { config, origin, server, siteFile } = context
   const url = findRemoteUrl(context)
   const gossip = config.gossip.port
-  const holder = hasBegun(context, 'services') ? undefined : server.listener(gossip, 'udp')
+  const hasRun = hasBegun(context, 'services') || hasNodeRun(server, config)
+  const holder = hasRun ? undefined : server.listener(gossip, 'udp')
+  const { peer, cluster } = parseConfig(server.read(PATHS.config)?.toString() ?? '')
+  const peerHolder = peer.port === undefined ? server.listener(PEER_PORT) : undefined
   const hasOwnPorts =
     config.server.port !== NODE_PORT ||
     config.server.certificate_file !== undefined ||
-    config.peer.port !== undefined
+    (peer.port !== undefined && peer.ca_file !== PATHS.authority)
   return [
     findOwnAddress(context) === undefined &&
       `This server has no address in ${network}. Its addresses are: ${server.addresses.join(', ')}.`,
@@ -112,7 +159,15 @@ function findConflicts(context: StepContext, network: string) {
       'Other servers cannot reach the database at a loopback address. Put an address of the network into its URL.',
     holder !== undefined &&
       `UDP port ${gossip} is used by ${holder}, but nodes need it for gossip.`,
+    peerHolder !== undefined &&
+      peerHolder !== 'systemd' &&
+      `Port ${PEER_PORT} is used by ${peerHolder}, but nodes need it to reach each other.`,
     hasOwnPorts &&
-      'Setup forms only clusters with plain HTTP on the default port. With server.port, server.certificate_file or peer.port, add nodes by hand.',
+      'Setup forms only clusters with its own ports and certificates. With your own server.port, server.certificate_file or peer.port, add nodes by hand.',
+    origin.kind === 'new' &&
+      cluster.enabled &&
+      peer.port === undefined &&
+      siteFile === undefined &&
+      `Setup must first encrypt the traffic of this cluster, which needs a new site file for the other nodes. Open port ${PEER_PORT} between them, and add --site-file FILE.`,
   ]
 }

@@ -1,3 +1,5 @@
+import { PATHS } from '../paths.ts'
+import { FIRST_SINCE } from '../server.ts'
 import {
   hasBegun,
   run,
@@ -53,15 +55,18 @@ function planLocal(context: StepContext): StepPlan {
   const password = decodeURIComponent(findPassword(planDatabaseUrl(context)) ?? '')
   const secret = password.replaceAll("'", "''")
   const statements = [
-    !postgres?.hasRole && [
+    [
       // The log of Postgres would have the password.
       "SET log_statement = 'none';",
       "SET log_min_error_statement = 'panic';",
-      `CREATE ROLE atelier LOGIN PASSWORD '${secret}';`,
+      `${postgres?.hasRole ? 'ALTER' : 'CREATE'} ROLE atelier LOGIN PASSWORD '${secret}';`,
     ],
     // Without a locale, as under cloud-init, the default encoding is SQL_ASCII.
     !postgres?.hasDatabase && [
       "CREATE DATABASE atelier OWNER atelier ENCODING 'UTF8' TEMPLATE template0;",
+    ],
+    context.origin.kind === 'restore' && [
+      `ALTER DATABASE atelier SET ${FIRST_SINCE} = '${context.now}';`,
     ],
   ].flatMap((lines) => lines || [])
   return {
@@ -75,7 +80,7 @@ function planLocal(context: StepContext): StepPlan {
           '--initdb',
         ),
       postgres === undefined && run('systemctl', 'enable', '--now', 'postgresql'),
-      statements.length > 0 && { ...psql(`${statements.join('\n')}\n`), secret },
+      { ...psql(`${statements.join('\n')}\n`), secret },
     ],
   }
 }
@@ -100,6 +105,10 @@ function findConflict(context: StepContext): string | undefined {
   }
   if (postgres.version < OLDEST_POSTGRES)
     return `This server has Postgres ${postgres.version}, but Atelier needs ${OLDEST_POSTGRES} or newer. ${OTHER_DATABASE}`
+  const isLeftOver =
+    postgres.hasData && hasBegun(context, 'database') && !hasBegun(context, 'services')
+  if (isLeftOver && context.origin.kind === 'new')
+    return `The database atelier has the data of the site that ran here before. To continue with them, add --restore with the newest file in ${PATHS.backups}. To begin anew, run: runuser -u postgres -- dropdb atelier`
   return (postgres.hasRole || postgres.hasDatabase) && !hasBegun(context, 'database')
     ? `Postgres has a role or database named atelier, which setup did not create. Rename or drop it. ${OTHER_DATABASE}`
     : undefined

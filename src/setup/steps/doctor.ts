@@ -1,6 +1,7 @@
 import { IDE_NAMES } from '../../config/ide-names.ts'
 import { canEnforceLimits } from '../capacity.ts'
 import { run, type RunAction, type Step, type StepContext } from '../step.ts'
+import { listOtherNodes } from './cluster.ts'
 
 /** The checks that use the public address. */
 const PUBLIC_CHECKS = [
@@ -42,12 +43,17 @@ export function quickChecks(context: StepContext): readonly RunAction[] {
 function doctor(context: StepContext, options: readonly string[]): RunAction {
   const { answers, isSiteInDns, origin, server } = context
   const isPublic = isSiteInDns && (answers.cluster?.balancers.length ?? 0) === 0
+  // Nodes that have not changed over to TLS cannot reach this one yet.
+  const isMixed = listOtherNodes(context).some(
+    ({ url, isOnline }) => isOnline && url.startsWith('http:'),
+  )
   const skipped = [
     ...(isPublic ? [] : PUBLIC_CHECKS),
+    ...(answers.apps === undefined || (isPublic && context.areAppsInDns) ? [] : ['app-domain']),
     ...(canEnforceLimits(server) ? [] : ['limits']),
     // Other nodes may be away, or wait for the site file that this run writes.
     ...(answers.cluster === undefined ? [] : ['nodes', 'peers-alike']),
-    ...(origin.kind === 'restore' && answers.cluster !== undefined ? ['cluster'] : []),
+    ...((origin.kind === 'restore' || isMixed) && answers.cluster !== undefined ? ['cluster'] : []),
   ]
   return run('atelier', 'doctor', ...options, ...(skipped.length > 0 ? ['--skip', ...skipped] : []))
 }

@@ -4,6 +4,7 @@ import { idRange, isInRange } from '../../system/accounts/id-range.ts'
 import type { RemoteDatabase } from '../server.ts'
 import { hasNodeRun } from '../site.ts'
 import { run, type Step, type StepContext } from '../step.ts'
+import { findSiteAccounts } from './accounts.ts'
 import { findAdmin } from './doctor.ts'
 
 /** The doctor's limit for the clocks of two nodes. */
@@ -11,7 +12,7 @@ const MAX_CLOCK_DIFFERENCE_MS = 5000
 const MAX_NAMED = 10
 
 /** The doctor's checks that ask the other nodes, and work before this one has started. */
-const CHECKS = ['peers-http', 'peers-alike', 'peers-clock', 'peers-accounts', 'shared-home', 'home']
+const CHECKS = ['peers-clock', 'peers-accounts', 'shared-home', 'home']
 
 /** Checks the homes, the uids and the clock, before the node starts and takes work. */
 export function joinStep(context: StepContext): Step | undefined {
@@ -24,6 +25,10 @@ export function joinStep(context: StepContext): Step | undefined {
     plan() {
       const admin = findAdmin(context)
       const user = admin === undefined ? [] : ['--user', admin]
+      // A change reaches the running nodes one after the other, so these differ in their settings and addresses for a while.
+      const ofNewNode = hasNodeRun(context.server, context.config)
+        ? []
+        : ['peers-http', 'peers-alike']
       const isReached = database !== undefined && !('problem' in database)
       return {
         conflicts: [
@@ -36,7 +41,7 @@ export function joinStep(context: StepContext): Step | undefined {
         ],
         actions: [
           {
-            ...run('atelier', 'doctor', ...user, '--only', ...CHECKS),
+            ...run('atelier', 'doctor', ...user, '--only', ...ofNewNode, ...CHECKS),
             advice: 'If the configuration of the cluster has changed, write a new site file.',
           },
         ],
@@ -66,10 +71,10 @@ function checkCluster(context: StepContext, database: RemoteDatabase) {
     Math.abs(database.clockAheadMs) > MAX_CLOCK_DIFFERENCE_MS &&
       `${clockSentence(database.clockAheadMs)} Synchronize both: timedatectl set-ntp true`,
     !hasNodeRun(server, config) &&
-      database.onlineNodes.includes(server.hostname) &&
+      database.nodes.some(({ name, isOnline }) => isOnline && name === server.hostname) &&
       `The cluster has a node named ${server.hostname} already. Give this server its own name: hostnamectl set-hostname NAME`,
     differences.length > 0 &&
-      `Users need the same uid on all nodes: ${differences.slice(0, MAX_NAMED).join('; ')}${more > 0 ? `; and ${more} more` : ''}. Correct these accounts here, or lock the users who have left.`,
+      `Users need the same uid on all nodes: ${differences.slice(0, MAX_NAMED).join('; ')}${more > 0 ? `; and ${more} more` : ''}. If such a user has left, run "atelier user lock NAME" on the first server. Otherwise correct the account here, or write a new site file.`,
   ]
 }
 
@@ -78,7 +83,12 @@ function findUidDifferences(context: StepContext, database: RemoteDatabase): rea
   const { answers, config, origin, server } = context
   const range = idRange(config.accounts.uids)
   const admin = origin.site?.admin
-  const expected = new Map(database.users.map(({ name, uid }) => [name, uid]))
+  const expected = new Map(
+    database.users.flatMap(({ name, uid, isLocked }) => (isLocked ? [] : [[name, uid] as const])),
+  )
+  // One missing account must not keep a node from its new first server.
+  const isMember = hasNodeRun(server, config)
+  const brought = new Set(findSiteAccounts(context).map(({ name }) => name))
   for (const name of server.list(answers.homes)) {
     const home = join(answers.homes, name)
     const owner = server.stat(home)?.uid
@@ -88,8 +98,9 @@ function findUidDifferences(context: StepContext, database: RemoteDatabase): rea
   if (admin !== undefined) expected.set(admin.name, admin.uid)
   return [...expected].flatMap(([name, uid]) => {
     const own = server.account(name)?.uid
-    const isCreated = name === admin?.name || (range !== undefined && isInRange(uid, range))
-    if (own === uid || (own === undefined && isCreated)) return []
+    const isCreated =
+      name === admin?.name || brought.has(name) || (range !== undefined && isInRange(uid, range))
+    if (own === uid || (own === undefined && (isCreated || isMember))) return []
     return `${name} has ${uid} in the cluster, but ${own ?? 'no account'} here`
   })
 }

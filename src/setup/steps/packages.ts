@@ -20,6 +20,7 @@ export function packagesStep(context: StepContext): Step {
     'ca-certificates',
     'nftables',
     ...(certificate === undefined ? [] : ['nginx', 'openssl']),
+    ...(certificate === undefined && answers.cluster !== undefined ? ['openssl'] : []),
     ...(certificate === 'certbot' ? ['certbot', 'python3-certbot-nginx'] : []),
   ]
   return {
@@ -39,7 +40,8 @@ export function packagesStep(context: StepContext): Step {
           actions: [
             // dpkg fails if a dependency is missing, which apt-get then installs.
             isResumed && { ...run(...APT.slice(0, 2), 'dpkg', '--configure', '-a'), mayFail: true },
-            hasMissing && run(...APT, 'update'),
+            // The timeout above covers only the lock of dpkg.
+            hasMissing && { ...run(...APT, 'update'), waitsFor: '/var/lib/apt/lists/lock' },
             isResumed && run(...APT, 'install', '-y', '--fix-broken', '--no-remove'),
             hasMissing && run(...APT, 'install', '-y', '--no-remove', ...missing),
           ],

@@ -31,7 +31,12 @@ export function secretsStep(context: StepContext): Step {
         ],
         actions: [
           write(PATHS.clusterKey, `${key}\n`, 'node'),
-          write(PATHS.databaseUrl, `${planDatabaseUrl(context)}\n`, 'node'),
+          {
+            ...write(PATHS.databaseUrl, `${planDatabaseUrl(context)}\n`, 'node'),
+            // The site knows a password that the administrator has changed in this file.
+            existing:
+              origin.site && findWritten(context, PATHS.databaseUrl) ? 'replace' : undefined,
+          },
           clientSecret !== undefined && write(PATHS.clientSecret, `${clientSecret}\n`, 'node'),
         ],
       }
@@ -57,7 +62,9 @@ export function findRemoteUrl(
 /** Returns the URL with which this node will reach its database. */
 export function planDatabaseUrl(input: PlanInput): string {
   const { origin, server, random } = input
-  const known = findRemoteUrl(input) ?? findWritten(input, PATHS.databaseUrl)
+  const isPromotion = origin.kind === 'restore' && origin.isPromotion === true
+  const known =
+    findRemoteUrl(input) ?? (isPromotion ? undefined : findWritten(input, PATHS.databaseUrl))
   if (known !== undefined) return known
   // After a restore, the other nodes still have the old password.
   const password = findPassword(origin.site?.databaseUrl) ?? random.password

@@ -1,8 +1,9 @@
 import { portScope } from '../../config/port-scope.ts'
-import { NODE_PORT } from '../paths.ts'
+import { NODE_PORT, PATHS } from '../paths.ts'
+import { hasNodeRun } from '../site.ts'
 import { hasBegun, run, type Step, type StepContext } from '../step.ts'
 
-const UNITS = ['atelier-launcher.service', 'atelier.socket', 'atelier.service']
+export const UNITS = ['atelier-launcher.service', 'atelier.socket', 'atelier.service']
 const CAP_NET_ADMIN = 1n << 12n
 
 /** Starts Atelier, or restarts it with the new settings. Sessions keep running. */
@@ -11,9 +12,9 @@ export function servicesStep(context: StepContext): Step {
   return {
     name: 'services',
     title: 'The services',
-    follows: ['secrets', 'configuration', 'cluster'],
+    follows: ['secrets', 'authority', 'configuration', 'cluster'],
     plan() {
-      const isFirstStart = !hasBegun(context, 'services')
+      const isFirstStart = !hasBegun(context, 'services') && !hasNodeRun(server, config)
       const holder = isFirstStart ? server.listener(NODE_PORT) : undefined
       const status = server.read('/proc/self/status')?.toString() ?? ''
       const [, capabilities = 'ffff'] = /^CapEff:\s*(\w+)/m.exec(status) ?? []
@@ -29,6 +30,7 @@ export function servicesStep(context: StepContext): Step {
             'Private ports need the capability NET_ADMIN. Give it to this container. To do without them, set launcher.private_ports = "apps" in a file, and add --settings FILE.',
         ],
         actions: [
+          server.stat(PATHS.replacedBy) && run('rm', PATHS.replacedBy),
           run('systemctl', 'daemon-reload'),
           run('systemctl', 'enable', ...UNITS),
           {

@@ -4,9 +4,14 @@ import { describeSite } from '../site.ts'
 import { type Step, type StepContext, write } from '../step.ts'
 
 /** Writes the file with which further servers join. */
-export function siteFileStep({ answers, server, siteFile }: StepContext): Step | undefined {
+export function siteFileStep({
+  answers,
+  server,
+  siteFile,
+  ownDatabase,
+}: StepContext): Step | undefined {
   if (siteFile === undefined) return undefined
-  const text = () => `${JSON.stringify(describeSite(server, answers), undefined, 2)}\n`
+  const text = () => `${JSON.stringify(describeSite(server, answers, ownDatabase), undefined, 2)}\n`
   return {
     name: 'site-file',
     title: 'The file for further nodes',

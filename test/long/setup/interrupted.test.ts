@@ -89,7 +89,7 @@ await t.test('setup continues after it was killed with dpkg, and after each comm
   t.comment(kills)
   t.strictSame(
     [...new Set(kills.match(/^[\w-]+/gm))].join(' '),
-    'packages database configuration admin-account admin-group open-database certificate nginx ides reserves database-restart services backups doctor',
+    'packages authority database configuration admin-account admin-group open-database certificate nginx ides reserves database-restart services first-server backups recent-backups new-backup doctor',
   )
   t.match(await onFirst(setup), /^Setup has nothing to change/)
 })
@@ -129,7 +129,7 @@ await t.test('a fresh server replaces the lost one, from its daily backup', asyn
     cp -a home/. /home
     cp pebble.crt ${AUTHORITY} && update-ca-certificates
     apt-get install -y python3-venv
-    atelier setup --restore backup.gz --admin-password-file /root/password --ides-file ides.tar \
+    atelier setup --restore backup.gz --ides-file ides.tar \
       --certificate-file fullchain.pem --key-file privkey.pem`)
   t.comment(output.slice(output.indexOf('[2/')))
   t.match(await onSpare('cat /etc/atelier/atelier.toml'), 'name = "Lab"')

@@ -12,4 +12,5 @@ export const PACKAGES = [
   'python3-certbot-nginx',
   'python3-venv',
   'rpm',
+  'tcpdump',
 ]

@@ -5,7 +5,12 @@ import type { SetupFlags } from '../../setup/flags.ts'
 
 /** The options whose answers a site file has. */
 const OF_SITE =
-  'site signIn admin issuer clientId clientSecretFile groups adminGroup certificate certificateFile keyFile email acmeServer databaseUrlFile homes settings cluster network balancer siteFile restore'
+  'site signIn admin issuer clientId clientSecretFile groups adminGroup certificate certificateFile keyFile email acmeServer appDomain appCertificateFile appKeyFile databaseUrlFile homes settings cluster network balancer siteFile restore promote'
+
+/** Returns an option that excludes these others. */
+function without(others: string, flags: string, description: string): Option {
+  return new Option(flags, description).conflicts(others.split(' '))
+}
 
 export function setupCommand(context: CliContext): Command {
   return describe(new Command('setup'), {
@@ -23,6 +28,8 @@ export function setupCommand(context: CliContext): Command {
         'on the first server of a cluster, also later',
       ],
       ['atelier setup --join site.atelier', 'on each further server'],
+      ['atelier setup --promote', 'on one node, after the loss of the first server'],
+      ['atelier setup --follow 10.0.0.12', 'then on the other nodes, with the address of that one'],
       ['atelier setup --restore atelier.backup.gz', 'on a fresh server that replaces a lost one'],
     ],
   })
@@ -49,6 +56,15 @@ export function setupCommand(context: CliContext): Command {
     .option('--key-file <file>', 'the key of that certificate')
     .option('--email <address>', "your address for certbot's authority")
     .option('--acme-server <url>', "the directory of that authority (default: Let's Encrypt)")
+    .option(
+      '--app-domain <domain>',
+      'the domain whose names lead to web apps, such as apps.example.org',
+    )
+    .option(
+      '--app-certificate-file <file>',
+      "a certificate for all names of that domain, if the site's does not cover them",
+    )
+    .option('--app-key-file <file>', 'the key of that certificate')
     .option('--database-url-file <file>', 'a file with the URL of your own Postgres database')
     .option('--homes <directory>', 'the directory of the homes (default: /home)')
     .option(
@@ -62,12 +78,36 @@ export function setupCommand(context: CliContext): Command {
     .option('--network <network>', "the network of the cluster's servers, such as 10.0.0.0/24")
     .option('--balancer <addresses>', 'the addresses of your own load balancers, instead of nginx')
     .option('--site-file <file>', 'write the secret file with which further servers join')
+    .addOption(without(OF_SITE, '--join <file>', 'join the cluster of this site file'))
     .addOption(
-      new Option('--join <file>', 'join the cluster of this site file').conflicts(
-        OF_SITE.split(' '),
+      without(
+        `${OF_SITE} join`,
+        '--follow <address>',
+        "take this node's settings and database from the first server at this address",
+      ),
+    )
+    .addOption(
+      without(
+        'restore databaseUrlFile',
+        '--promote',
+        'make this node the first server from its own backup, after the loss of the first one',
       ),
     )
     .option('--restore <backup>', 'rebuild a lost server from a file of "atelier backup"')
+    .addOption(
+      without(
+        `${OF_SITE} join follow ides idesFile closeHomes`,
+        '--remove',
+        'undo setup, but keep homes, accounts, the database and backups',
+      ),
+    )
+    .addOption(
+      without(
+        `${OF_SITE} join follow remove dryRun`,
+        '--check-first',
+        'store the site for the other nodes, or step down if another server has replaced this first one; a timer runs this',
+      ),
+    )
     .option('--dry-run', 'print each file and command, and change nothing')
     .action(async (flags: SetupFlags) => {
       const { runSetup } = await import('../../setup/run-setup.ts')

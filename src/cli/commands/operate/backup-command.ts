@@ -62,7 +62,7 @@ async function findSite(context: CliContext, options: Options): Promise<unknown>
   if (configFile(context, options) !== PATHS.config || options.set !== undefined) return undefined
   const { readOwnSite } = await import('../../setup/run-setup.ts')
   try {
-    return readOwnSite(context)
+    return await readOwnSite(context)
   } catch (error) {
     context.stderr.write(`The backup lacks the configuration: ${errorMessage(error)}\n`)
     return undefined
