@@ -69,7 +69,7 @@ def python_defaults(cell: str) -> dict[str, Default]:
     code = MAGIC.sub("", cell)
 
     def source_of(node: ast.expr | None) -> str:
-        return (node and ast.get_source_segment(code, node)) or ""
+        return "" if node is None else ast.get_source_segment(code, node) or ""
 
     nodes = list(ast.walk(ast.parse(code)))
     names = [node.id for node in nodes if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)]
@@ -264,7 +264,9 @@ def print_report_parameters(path: Path, document: str, defaults: dict[str, Defau
 def print_for_report(path: Path, given: dict[str, str]) -> None:
     document = path.read_text("utf-8-sig", errors="replace")
     try:
-        defaults = python_defaults(next(filter(QUARTO_TAG.search, QUARTO_CELL.findall(document)), ""))
+        defaults = python_defaults(
+            next((code for code in QUARTO_CELL.findall(document) if QUARTO_TAG.search(code)), "")
+        )
     except SyntaxError:
         defaults = {}
     if not given:
