@@ -68,7 +68,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
     'test/fixtures/hosts/debian-root.sh',
     TEST_CACHE,
     'python3 r-base-core',
-    'openssh-server postgresql',
+    'nftables openssh-server postgresql',
   ],
   [/^notebooks\//, 'test/long/notebooks/download-wheels.js'],
   [/^notebooks\/(server-extensions|assignments)\./, 'test/long/notebooks/install-extensions.js'],
