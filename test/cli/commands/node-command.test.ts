@@ -17,7 +17,7 @@ const node = {
   joinedAt: '2026-11-01T00:00:00.000Z',
   startedAt: '2026-11-02T00:00:00.123Z',
   seenAt: '2026-11-04T00:00:00.000Z',
-  leaseUntil: new Date().toISOString(),
+  leaseUntil: '2999-01-01T00:00:00.000Z',
   leftAt: null,
   lostAt: null,
   roundTripMs: 1.5,
