@@ -84,7 +84,10 @@ async function installIdes(title, ides) {
     'ides.vscode_extensions=[]',
     'ides.newest_r=false',
   ]
-  await run(process.execPath, [...command, ...settings.flatMap((setting) => ['--set', setting])])
+  // Tests compare sessions and jobs with the system's Python, which the installer prefers only as root.
+  const env = { ...process.env, PATH: `/usr/bin:${process.env.PATH}` }
+  const options = settings.flatMap((setting) => ['--set', setting])
+  await run(process.execPath, [...command, ...options], env)
 }
 
 function findChromium() {

@@ -73,7 +73,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   [/^notebooks\//, 'test/long/notebooks/download-wheels.js'],
   [/^notebooks\/(server-extensions|assignments)\./, 'test/long/notebooks/install-extensions.js'],
   [/^notebooks\/(kernels|which-python)\./, 'test/long/notebooks/install-conda.sh'],
-  [/^notebooks\/oldest-python\./, 'test/long/notebooks/install-oldest-python.sh'],
+  [/^notebooks\/python-versions\./, 'test/long/notebooks/install-pythons.sh'],
   [/^notebooks\/pixi\./, 'test/fixtures/conda.sh', join(TEST_CACHE, 'pixi'), 'pixi=0.69'],
   [/^notebooks\/project-tools\./, 'test/long/notebooks/install-project-tools.sh'],
   [
