@@ -4,12 +4,13 @@
 #   docker build --build-arg BUILD_VERSION=$VERSION --target sessions --tag atelier-sessions:$VERSION .
 # The first has the node and the Launcher, the second also JupyterLab, VS Code, RStudio, Python and R.
 # Both run as the account atelier (uid 1000) and write only to /var/lib/atelier, /home and /tmp.
-ARG NODE_IMAGE=docker.io/library/node:24-bookworm-slim
+ARG NODE_IMAGE=docker.io/library/node:26-bookworm-slim
 ARG DEBIAN_IMAGE=docker.io/library/debian:bookworm-slim
 # The IDEs take most of the time. To reuse them for another version of Atelier, build the target ides once and name its image here.
 ARG IDES_IMAGE=ides
 
 FROM ${NODE_IMAGE} AS build
+RUN apt-get update && apt-get install --yes --no-install-recommends patchelf
 WORKDIR /build
 # The packages change less often than the sources, so this layer is cached.
 COPY package.json package-lock.json ./

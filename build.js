@@ -199,7 +199,7 @@ const parts = [
         outdir: 'dist',
         bundle: true,
         platform: 'node',
-        target: 'node20',
+        target: 'node26',
         logLevel: 'warning',
       }
       const single = await build({

@@ -1,6 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { tsImport } from 'tsx/esm/api'
 import type * as Nginx from '../../src/gateway/nginx.ts'
 import type { Program } from '../processes.ts'
 import { nginxCommand, nginxConfig } from '../upstream/nginx-config.ts'
@@ -35,7 +34,7 @@ const COMMANDS = {
     const read = (file: string) => readFileSync(join(checkout, 'nginx', file), 'utf8')
     // The build of an earlier benchmark lacks this module.
     const source = join(checkout, 'src/gateway/nginx.ts')
-    const { upstreamFile } = (await tsImport(source, import.meta.url)) as typeof Nginx
+    const { upstreamFile } = (await import(source)) as typeof Nginx
     const places = ports.map((each) => `127.0.0.1:${each}`)
     const named = Object.fromEntries(places.map((place, at) => [`node-${at + 1}`, place]))
     const site = read('sites-available/atelier')

@@ -32,7 +32,7 @@ const member = new SwimMembership({
 })
 
 for (const event of ['join', 'update', 'restart'] as const) {
-  member.on(event, (other: Member) => saw(other, other.state === 'suspect' ? 'suspect' : 'alive'))
+  member.on(event, (...[other]) => saw(other, other.state === 'suspect' ? 'suspect' : 'alive'))
 }
 for (const event of ['leave', 'fail'] as const) {
   member.on(event, (other: Member) => saw(other, 'gone'))

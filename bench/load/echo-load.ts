@@ -57,7 +57,7 @@ function echoUntil(
       sent = performance.now()
       socket.write(frame)
     }
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       try {
         if (counter.take(chunk) === 0) return
       } catch (error) {

@@ -1,6 +1,7 @@
+import { promisify } from 'node:util'
 import type Router from '@koa/router'
 import Koa from 'koa'
-import helmet from 'koa-helmet'
+import helmet from 'helmet'
 import { samlReturn } from './sign-in/saml-return.ts'
 import type { SignInWays } from './sign-in/sign-in-ways.ts'
 import type { Log } from '../log.ts'
@@ -50,7 +51,7 @@ export function controlApp(deps: ControlDeps): Koa {
 // Mantine creates style elements at run time, so inline styles are allowed and inline scripts are
 // not.
 function securityHeaders(): Koa.Middleware {
-  return helmet({
+  const setHeaders = helmet({
     contentSecurityPolicy: {
       useDefaults: false,
       directives: {
@@ -68,4 +69,8 @@ function securityHeaders(): Koa.Middleware {
     crossOriginOpenerPolicy: { policy: 'same-origin' },
     referrerPolicy: { policy: 'same-origin' },
   })
+  return async ({ req, res }, next) => {
+    await promisify(setHeaders)(req, res)
+    await next()
+  }
 }

@@ -121,10 +121,7 @@ export function erasedEntry(
   { name, pseudonym, key }: { name: string; pseudonym: string; key: ChainKey },
 ): AuditEntry {
   const hide = <T>(value: T) => (value === name ? pseudonym : value)
-  const asWord = new RegExp(
-    `(?<![\\w.-])${name.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&')}(?![.-]?\\w)`,
-    'gi',
-  )
+  const asWord = new RegExp(`(?<![\\w.-])${RegExp.escape(name)}(?![.-]?\\w)`, 'gi')
   const table = namedTable('limits', name)
   const hideLimits = (key: string) =>
     key.startsWith(`${table}.`) || key.startsWith(`${table} (`)

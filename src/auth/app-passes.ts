@@ -1,6 +1,6 @@
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 import type { IncomingHttpHeaders } from 'node:http'
-import { serialize } from 'cookie'
+import { stringifySetCookie } from 'cookie'
 import { z } from 'zod'
 import type { WebApp } from '../sessions/web-apps/app-address.ts'
 import type { ClusterKey } from './cluster-key.ts'
@@ -98,7 +98,9 @@ export class AppCookie {
       signIn: { id, user, at, renewedAt, end },
       home,
     })
-    return serialize(this.#nameFor(secure), value, {
+    return stringifySetCookie({
+      name: this.#nameFor(secure),
+      value,
       httpOnly: true,
       sameSite: 'lax',
       path: '/',

@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http'
-import { serialize } from 'cookie'
+import { stringifySetCookie } from 'cookie'
 import { jwtVerify, SignJWT } from 'jose'
 import type { LiveConfig } from '../config/live-config.ts'
 import type { ClusterKey } from './cluster-key.ts'
@@ -86,14 +86,25 @@ export class SignInCookie {
       .setExpirationTime(end / 1000)
       .sign(this.#key)
     const seconds = Math.max(1, Math.ceil((end - renewedAt) / 1000))
-    return serialize(this.#nameFor(secure), token, cookieAttributes(secure, seconds))
+    return stringifySetCookie({
+      name: this.#nameFor(secure),
+      value: token,
+      ...cookieAttributes(secure, seconds),
+    })
   }
 
   /** Returns the Set-Cookie headers that delete the cookie, under both names. */
   clear(secure: boolean): readonly string[] {
-    const plain = serialize(this.name, '', cookieAttributes(secure, 0))
+    const plain = stringifySetCookie({ name: this.name, value: '', ...cookieAttributes(secure, 0) })
     return secure
-      ? [plain, serialize(HOST_PREFIX + this.name, '', cookieAttributes(true, 0))]
+      ? [
+          plain,
+          stringifySetCookie({
+            name: HOST_PREFIX + this.name,
+            value: '',
+            ...cookieAttributes(true, 0),
+          }),
+        ]
       : [plain]
   }
 

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events'
 import type { IncomingHttpHeaders } from 'node:http'
-import { serialize } from 'cookie'
+import { stringifySetCookie } from 'cookie'
 import { AtelierError } from '../errors.ts'
 import type { Session } from '../sessions/session.ts'
 import { cookieValues } from './credentials.ts'
@@ -50,7 +50,9 @@ export class EpochFence extends EventEmitter<{ superseded: [id: string] }> {
     isSecure: () => boolean,
   ): string | undefined {
     if (epochIn(headers) === epoch) return undefined
-    return serialize(COOKIE, String(epoch), {
+    return stringifySetCookie({
+      name: COOKIE,
+      value: String(epoch),
       path: `/s/${id}/`,
       httpOnly: true,
       sameSite: 'lax',

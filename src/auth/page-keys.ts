@@ -1,6 +1,6 @@
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
-import { serialize } from 'cookie'
+import { stringifySetCookie } from 'cookie'
 import { nanoid } from 'nanoid'
 import type { ClusterKey } from './cluster-key.ts'
 import { cookieValues, type Lifetimes, type SignIn } from './credentials.ts'
@@ -84,7 +84,14 @@ function nameOf(ticket: string): string {
 }
 
 function cookieOf(ticket: string, value: string, maxAge: number): string {
-  return serialize(nameOf(ticket), value, { httpOnly: true, sameSite: 'lax', path: '/', maxAge })
+  return stringifySetCookie({
+    name: nameOf(ticket),
+    value,
+    httpOnly: true,
+    sameSite: 'lax',
+    path: '/',
+    maxAge,
+  })
 }
 
 function isSame(given: string, right: string): boolean {

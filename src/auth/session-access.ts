@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http'
-import { serialize } from 'cookie'
+import { stringifySetCookie } from 'cookie'
 import { AtelierError } from '../errors.ts'
 import { isHostOf, type WebApp } from '../sessions/web-apps/app-address.ts'
 import type { Session } from '../sessions/session.ts'
@@ -174,7 +174,14 @@ export class SessionAccess {
     const { hintsNode, isSecure } = this.#deps
     if (!hintsNode || `${request.headers.cookie};`.includes(`${nodeHint(node)};`)) return undefined
     const secure = isSecure(request)
-    return serialize(NODE_HINT, node, { path, httpOnly: true, sameSite: 'lax', secure })
+    return stringifySetCookie({
+      name: NODE_HINT,
+      value: node,
+      path,
+      httpOnly: true,
+      sameSite: 'lax',
+      secure,
+    })
   }
 
   /** An app is open only while its owner has access. `owner` is the owner's role. */

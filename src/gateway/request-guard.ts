@@ -78,7 +78,7 @@ export function connectPlanes(
     socket.on('error', () => socket.destroy())
     // An upgrade request while a response is in progress: browsers never do that, and a second
     // response is impossible.
-    if (isResponding(socket)) return void socket.destroy()
+    if (isResponding(request.socket)) return void socket.destroy()
     const refusal = guard.refusalOf?.(request)
     if (refusal !== undefined) return endWithError(socket, refusal)
     if (guard.redirectOf?.(request) !== undefined) {

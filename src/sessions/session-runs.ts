@@ -15,7 +15,6 @@ import { socketAppears, withScriptInEnvironment } from './ide-start.ts'
 import type { IdeName } from '../config/ide-names.ts'
 import type { Runtimes } from './runtimes.ts'
 import type { Location, Session } from './session.ts'
-import { withinTime } from '../system/within-time.ts'
 import { stripVTControlCharacters } from 'node:util'
 
 const LINES = 40
@@ -306,9 +305,8 @@ export class SessionRuns {
     })
     const ask = session.state === 'Starting' ? this.#deps.runtimes.delivering(probe) : probe.probe
     try {
-      return await withinTime(PROBE_TIMEOUT_MS, signal, (limit) =>
-        question(ide, ask, prefix, limit),
-      )
+      const limit = AbortSignal.any([signal, AbortSignal.timeout(PROBE_TIMEOUT_MS)])
+      return await question(ide, ask, prefix, limit)
     } catch {
       return undefined
     } finally {

@@ -15,9 +15,10 @@ export function outgoingAgent(
     factory(address) {
       const origin = new URL(address)
       const proxy = proxyFor(origin)
-      if (proxy === undefined) return new Pool(origin, { connect: tlsFor(origin) })
+      if (proxy === undefined) return new Pool(origin, { connect: tlsFor(origin), allowH2: false })
       return new ProxyAgent({
         uri: proxy.href,
+        allowH2: false,
         requestTls: tlsFor(origin),
         proxyTls: tlsFor(proxy),
         // Like curl, it asks for a tunnel only for HTTPS, because proxies usually refuse tunnels to other ports.

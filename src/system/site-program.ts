@@ -43,7 +43,7 @@ export async function runSiteProgram({
   })
   let exited = false
   // Remaining child processes would keep the output open, and we would wait for its end.
-  child.once('exit', () => {
+  child.nodeChildProcess.once('exit', () => {
     exited = true
     killGroup(child.pid)
   })

@@ -20,9 +20,8 @@ let context: SecureContext | undefined
 export function trustedCertificates(extra = env['NODE_EXTRA_CA_CERTS']): readonly string[] {
   const ofSystem = SYSTEM_AUTHORITIES.map(readText).find((text) => text !== undefined)
   const more = [env['SSL_CERT_FILE'], extra].map((file) => (file ? readText(file) : undefined))
-  // With NODE_USE_SYSTEM_CA=1, newer versions of Node add the stores of macOS and Windows to their default.
-  const { getCACertificates } = tls as { getCACertificates?: () => string[] }
-  const all = [...tls.rootCertificates, ...(getCACertificates?.() ?? []), ofSystem, ...more]
+  // With NODE_USE_SYSTEM_CA=1, Node adds the stores of macOS and Windows to its default.
+  const all = [...tls.rootCertificates, ...tls.getCACertificates(), ofSystem, ...more]
   return [...new Set(all.filter((text) => text !== undefined))]
 }
 

@@ -25,23 +25,22 @@ t.test('a token has 256 random bits and a prefix for secret scanners', (t) => {
   t.end()
 })
 
-t.test('reads a token from its header, with the scheme in any case', (t) => {
+t.test('reads a token from its header, with the scheme in any case', async (t) => {
   const spaces = fc.integer({ min: 1, max: 5 }).map((count) => ' '.repeat(count))
-  fc.assert(
+  await fc.assert(
     fc.property(scheme, spaces, token, (word, space, text) => {
       t.equal(readBearer(`${word}${space}${text}`), text)
       t.ok(isOurBearer(`${word}${space}${text}`))
     }),
   )
-  t.end()
 })
 
-t.test('reads only well-formed tokens of Atelier from a header', (t) => {
+t.test('reads only well-formed tokens of Atelier from a header', async (t) => {
   const pieces = fc.constantFrom('Bearer', 'bearer', ' ', '\t', 'atl_', ',', '=', '"', 'token ')
   const anything = fc
     .array(fc.oneof(pieces, token, fc.string({ unit: 'binary', maxLength: 20 })), { maxLength: 8 })
     .map((parts) => parts.join(''))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(anything, fc.string({ unit: 'binary' })), (header) => {
       const read = readBearer(header)
       if (read === undefined) return
@@ -51,7 +50,6 @@ t.test('reads only well-formed tokens of Atelier from a header', (t) => {
     }),
     { numRuns: 1000 },
   )
-  t.end()
 })
 
 t.test(

@@ -121,7 +121,7 @@ t.test('finds its cookie among any others, and rejects random cookies', async ()
   const other = fc.stringMatching(/^[!#-'*+.0-9A-Z^-z|~-]{1,10}=[!#-+\--:<-[\]-~]{0,10}$/)
   const others = fc.array(other.filter((pair) => !pair.startsWith(`${cookie.name}=`)))
   await fc.assert(
-    fc.asyncProperty(others, others, async (before, after) => {
+    fc.property(others, others, async (before, after) => {
       const all = [...before, ours, ...after].join('; ')
       assert.equal((await cookie.open({ cookie: all }))?.user, 'alice')
       assert.equal(await cookie.open({ cookie: [...before, ...after].join('; ') }), undefined)
@@ -133,7 +133,7 @@ t.test('finds its cookie among any others, and rejects random cookies', async ()
   )
   const junk = fc.array(piece, { maxLength: 8 }).map((pieces) => pieces.join(''))
   await fc.assert(
-    fc.asyncProperty(junk, async (text) => {
+    fc.property(junk, async (text) => {
       assert.equal(await cookie.open({ cookie: text }), undefined)
     }),
   )

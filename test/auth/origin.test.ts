@@ -113,7 +113,7 @@ t.test('rejects every origin with another host', async () => {
     'http://',
   )
   const around = fc.array(piece, { maxLength: 4 }).map((pieces) => pieces.join(''))
-  fc.assert(
+  await fc.assert(
     fc.property(hostName, around, around, fc.boolean(), (name, before, after, secure) => {
       const origin = `http${secure ? 's' : ''}://${before}${name}${after}`
       const named = URL.canParse(origin) ? new URL(origin).host : undefined
@@ -125,7 +125,7 @@ t.test('rejects every origin with another host', async () => {
     { numRuns: 1000 },
   )
   const header = fc.string({ unit: 'binary' })
-  fc.assert(
+  await fc.assert(
     fc.property(header, header, (ownHost, origin) => {
       const isOurs = comesFromUs({ method: 'GET', headers: { host: ownHost, origin } }, 'upgrade')
       if (isOurs) assert.equal(new URL(origin).host, new URL(`http://${ownHost}`).host)

@@ -33,7 +33,7 @@ t.test('a server that refuses the upgrade has no result', async (t) => {
 
 t.test('echoes are counted correctly for any split of the bytes', async (t) => {
   const frame = serverFrame(Buffer.from('hello, kernel'))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat({ max: 5 }), fc.array(fc.integer({ min: 1, max: 40 })), (count, cuts) => {
       const counter = new EchoCounter(frame)
       let bytes = Buffer.concat(Array.from({ length: count }, () => frame))

@@ -25,7 +25,7 @@ t.test('a contender with wrong responses has no result', async (t) => {
 t.test('any other output is an error that quotes wrk', async (t) => {
   t.throws(() => parseWrk('unable to connect to 127.0.0.1:1 Connection refused\n', 200), /refused/)
   t.throws(() => parseWrk('RESULT {"requests":1}', 200))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string(), (text) => {
       t.throws(() => parseWrk(text, 200))
     }),

@@ -87,7 +87,7 @@ export class FakeCluster {
       }),
     )
     for (const event of ['join', 'restart', 'leave', 'fail', 'conflict'] as const) {
-      member.on(event, ({ name: other }: Member) => {
+      member.on(event, (...[{ name: other }]) => {
         if (this.all.includes(member)) this.events.push(`${name}: ${event} ${other}`)
       })
     }

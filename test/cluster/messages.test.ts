@@ -49,7 +49,7 @@ t.test('an incarnation may be a day ahead', async (t) => {
 })
 
 t.test('the parser handles arbitrary bytes', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 1300 }), (bytes) => {
       const { messages, malformed } = parseDatagram(Buffer.from(bytes), NOW)
       return messages.length + malformed > 0

@@ -26,7 +26,7 @@ function sealOf({
 const payload = Buffer.from('ping')
 
 t.test('a member can open a datagram that another member has sealed', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.uint8Array({ minLength: 1, maxLength: MAX_DATAGRAM_BYTES - SEAL_BYTES }),
       (bytes) => {

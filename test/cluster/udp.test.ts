@@ -4,7 +4,6 @@ import t, { type Test } from 'tap'
 import {
   BindError,
   gossipKey,
-  type Member,
   SwimMembership,
   type SwimMembershipDeps,
   type Transport,
@@ -64,7 +63,7 @@ async function start(
   const member = new SwimMembership(depsOf(name, { transport, timing, ...changed }))
   const events: string[] = []
   for (const event of ['join', 'restart', 'leave', 'fail'] as const) {
-    member.on(event, (other: Member) => events.push(`${event} ${other.name}`))
+    member.on(event, (...[other]) => events.push(`${event} ${other.name}`))
   }
   await member.join()
   t.teardown(() => member.leave())

@@ -327,14 +327,14 @@ t.test('reads a secret from a file, unless every user can read the file', (t) =>
   t.end()
 })
 
-t.test('any text results in a configuration or a list of mistakes', (t) => {
+t.test('any text results in a configuration or a list of mistakes', async (t) => {
   const words =
     '[server] port = 1 "8" [[ ]] . , { } # \' database url_file log level data \n \r\n é'
   const piece = fc.oneof(fc.constantFrom(...words.split(' ')), fc.string({ maxLength: 5 }))
   const directory = t.testdir()
   const file = join(directory, 'a.toml')
   const text = fc.array(piece, { maxLength: 12 }).map((pieces) => pieces.join(' '))
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (content, setting) => {
       writeFileSync(file, content)
       try {
@@ -346,7 +346,6 @@ t.test('any text results in a configuration or a list of mistakes', (t) => {
     }),
     { numRuns: runs(50) },
   )
-  t.end()
 })
 
 function fileWith(t: Test, text: string): string {

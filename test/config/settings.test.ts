@@ -21,7 +21,7 @@ t.test('parses the value of a setting as TOML, or uses it as text', async () => 
     fc.constantFrom('true', '8080', '[1, 2]', '"a"', "'b'", '{a = 1}', '1e3', '# x', 'a # b', ''),
     fc.webUrl(),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(path, text, (keys, value) => {
       const setting = readSetting(`${keys.join('.')}=${value}`)
       if (setting === undefined) return assert.match(value, /\p{Surrogate}/u)
@@ -40,7 +40,7 @@ t.test('a setting changes only its own key', async () => {
     fc.string({ unit: 'binary' }),
     fc.array(fc.constantFrom('a', '.', '=', '"', "'", '\n', '#', '[', ']', '{', '}', ' ', '1')),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(anything, (written) => {
       const setting = readSetting(typeof written === 'string' ? written : written.join(''))
       if (setting === undefined) return
@@ -58,7 +58,7 @@ t.test(
   'merges tables key by key without changing the prototype, and the later table wins',
   async () => {
     const before = Object.keys(Object.prototype).length
-    fc.assert(
+    await fc.assert(
       fc.property(table, table, (under, over) => {
         const copy = structuredClone(over)
         const merged = structuredClone(under)

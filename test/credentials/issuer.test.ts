@@ -143,7 +143,7 @@ t.test('mistakes in the configuration are named', async (t) => {
 t.test('rubbish is no Kerberos ticket', async (t) => {
   const isRefused = (bytes: Uint8Array) =>
     ticketTimes(Buffer.from([5, 4, 0, 0, ...bytes])) === undefined
-  t.doesNotThrow(() => fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), isRefused)))
+  await t.resolves(fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), isRefused)))
 })
 
 t.test('the doctor refuses two roles of MinIO with one audience', async (t) => {

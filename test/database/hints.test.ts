@@ -210,7 +210,7 @@ t.test('parses every hint that it can send, and rejects invalid ones', async () 
     ),
     fc.record({ kind: fc.constant('token' as const), id }, { noNullPrototype: true }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(hint, (sent) => {
       let payload = ''
       const query = async (_: string, values: readonly unknown[] = []) => {
@@ -243,7 +243,7 @@ t.test('parses every hint that it can send, and rejects invalid ones', async () 
     fc.json(),
     almost.map((each) => JSON.stringify(each)),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(junk, (payload) => {
       const read = parseHint(payload)
       if (read === undefined) return

@@ -383,7 +383,7 @@ t.test('parses the output of a scan even if a shell profile prints other lines',
   const different = fc.uniqueArray(version, {
     selector: (each) => placeOf(each as unknown as LanguageVersion),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(different, noise, (versions, line) => {
       const lines = versions.map(({ kernel, ...rest }) =>
         [
@@ -407,7 +407,7 @@ t.test('parses the output of a scan even if a shell profile prints other lines',
   )
   const field = fc.oneof(fc.constantFrom('python', 'r', 'path', '3.1', '/x', '', '1'), fc.string())
   const broken = fc.array(field, { maxLength: 9 }).map((each) => [VERSION_MARK, ...each].join('\t'))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(broken, fc.string({ unit: 'binary' })), (output) => {
       for (const each of parseVersions(output)) {
         assert.match(each.program, /^\//)

@@ -54,14 +54,14 @@ t.test('VS Code never reports that it is busy', async (t) => {
 
 t.test('any response of Jupyter means busy, idle or IDE_UNREACHABLE', async () => {
   const kernel = fc.record({ execution_state: fc.constantFrom('idle', 'busy', 'starting') })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(kernel), (all) => {
       const isBusy = all.some((each) => each.execution_state === 'busy')
       assert.equal(isComputing(JSON.stringify(all)), isBusy)
     }),
   )
   const junk = fc.oneof(fc.string({ unit: 'binary' }), fc.json())
-  fc.assert(
+  await fc.assert(
     fc.property(junk, (kernels) => {
       try {
         assert.equal(typeof isComputing(kernels), 'boolean')

@@ -190,8 +190,8 @@ t.test('the limit message says how many sessions the user has and what to do', a
 
 t.test('the limit of a user always comes from a table that applies to the user', async () => {
   const table = fc.record({ sessions: fc.nat(), nice: fc.nat(19) }, { requiredKeys: [] })
-  const names = fc.constantFrom('*', '@a', '@b', 'ada', 'bob')
-  fc.assert(
+  const names = fc.constantFrom<string[]>('*', '@a', '@b', 'ada', 'bob')
+  await fc.assert(
     fc.property(fc.dictionary(names, table), fc.subarray(['a', 'b']), (tables, groups) => {
       const { sessions } = userLimits(tables, 'ada', groups)
       const own = ['*', ...groups.map((group) => `@${group}`), 'ada']

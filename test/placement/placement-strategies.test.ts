@@ -93,7 +93,7 @@ const requests = fc.record({ user: fc.string(), seed: fc.string() })
 t.test(
   'a session is placed on a member that accepts sessions, if there is such a member',
   async () => {
-    fc.assert(
+    await fc.assert(
       fc.property(strategies, members, requests, (strategy, all, asked) => {
         const may = all.filter(({ state, meta }) => state === 'alive' && !meta.draining)
         const chosen = place(strategy, all, asked)
@@ -106,7 +106,7 @@ t.test(
 )
 
 t.test('the order in which members are listed does not matter', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(strategies, members, requests, (strategy, all, asked) => {
       return place(strategy, all, asked) === place(strategy, [...all].reverse(), asked)
     }),
@@ -114,7 +114,7 @@ t.test('the order in which members are listed does not matter', async () => {
 })
 
 t.test('the chosen member has the fewest sessions or the least load', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(members, requests, (all, asked) => {
       const here = all.map((one) => ({
         ...one,
@@ -129,7 +129,7 @@ t.test('the chosen member has the fewest sessions or the least load', async () =
 })
 
 t.test('with user-hash, only the users of a removed member move', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(names, fc.array(fc.string(), { maxLength: 50 }), (chosen, users) => {
       const all = chosen.map((name) => member(name))
       const [gone, ...others] = all

@@ -231,7 +231,7 @@ const loads = fc.array(fc.integer({ min: 0, max: 400 }), { minLength: 1, maxLeng
 
 t.test('a burst of starts balances the sum of load and starting sessions', async () => {
   await fc.assert(
-    fc.asyncProperty(loads, fc.nat(40), async (hundredths, burst) => {
+    fc.property(loads, fc.nat(40), async (hundredths, burst) => {
       const members = hundredths.map((load, at) => member(`n${at}`, { load: load / 100 }))
       const sessions: Session[] = []
       const { start } = placing('system-load', members, sessions)
@@ -266,7 +266,7 @@ const someSessions = fc.array(
 )
 
 t.test('the load added for sessions is between zero and one start per session', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(someSessions, fc.array(fc.constantFrom('a', 'b')), (known, chosen) => {
       const sessions = known.map(({ node, state, age }) => held(node, state, age))
       const told = [member('a', { load: 0.5, sessions: 77 }), member('b', { load: 1.5 })]

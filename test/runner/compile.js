@@ -55,7 +55,7 @@ async function compile(project) {
       const { code } = await transform(text, {
         loader: file.endsWith('x') ? 'tsx' : 'ts',
         format: 'esm',
-        target: 'node20',
+        target: 'node26',
         jsx: 'automatic',
         sourcefile: source,
         sourcemap: 'inline',

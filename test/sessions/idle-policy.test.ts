@@ -116,7 +116,7 @@ const anyLimits = fc.record({
 const stopsAt = (...args: Parameters<typeof outlook>) => outlook(...args).stopsAt ?? Infinity
 
 t.test('the idle policy holds for random inputs', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(anyFacts, anyLimits, (known, limits) => {
       const busy = outlook({ ...known, mayBeBusy: true }, NOW, limits)
       return busy.stopsFor !== 'idle' && busy.state === 'Active'
@@ -124,14 +124,14 @@ t.test('the idle policy holds for random inputs', async (t) => {
   )
   t.pass('a session that may be busy is not stopped as idle')
 
-  fc.assert(
+  await fc.assert(
     fc.property(anyFacts, anyLimits, fc.integer({ min: 1, max: HOUR }), (known, limits, more) => {
       return stopsAt({ ...known, keepUntil: NOW + more }, NOW, limits) >= NOW + more
     }),
   )
   t.pass('a kept session is not stopped before its keep time ends')
 
-  fc.assert(
+  await fc.assert(
     fc.property(
       anyFacts,
       anyLimits,
@@ -145,7 +145,7 @@ t.test('the idle policy holds for random inputs', async (t) => {
   )
   t.pass('a later time in any input never makes a session stop earlier')
 
-  fc.assert(
+  await fc.assert(
     fc.property(anyFacts, anyLimits, fc.integer({ min: 1, max: 1000 }), (known, limits, now) => {
       const { stopIdleAfter, maximumAge } = limits
       fc.pre(stopIdleAfter > 8 && maximumAge > 8)

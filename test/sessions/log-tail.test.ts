@@ -38,7 +38,7 @@ t.test('the log tail never contains the secret, even between control characters'
     'm',
     '\u007f',
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 20 }), (pieces) => {
       const tail = logTail(pieces.join(''), secret)
       assert.ok(!tail.includes(secret), JSON.stringify(tail))

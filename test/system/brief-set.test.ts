@@ -2,8 +2,8 @@ import t from 'tap'
 import { BriefSet } from '../../src/system/brief-set.ts'
 import { fc } from '../fixtures/properties.ts'
 
-t.test('holds what was added and not removed, also if a value is removed twice', async (t) => {
-  const { counterexample } = fc.check(
+t.test('holds what was added and not removed, also if a value is removed twice', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.option(fc.nat(20)), { size: 'medium' }), (steps) => {
       const [set, expected] = [new BriefSet<number>(), new Set<number>()]
       const removers: (() => void)[] = []
@@ -21,5 +21,4 @@ t.test('holds what was added and not removed, also if a value is removed twice',
         })
     }),
   )
-  t.equal(counterexample, null)
 })

@@ -44,7 +44,7 @@ t.test('refuses a program that would still need the runtime', async (t) => {
 t.test('sh gets every value and list unchanged', async () => {
   const text = fc.string({ unit: fc.constantFrom(...`'"\\\r\n$\`!#* é~`.split('')) })
   const program = `eval "set -- $GIVEN_LIST"; printf '%s\\0' "$GIVEN_TEXT" "$@"`
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.array(text), (value, list) => {
       const script = withValues(program, { GIVEN_TEXT: value, GIVEN_LIST: shellWords(list) })
       const printed = execFileSync('/bin/sh', ['-c', script], { encoding: 'utf8' })

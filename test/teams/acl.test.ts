@@ -42,7 +42,7 @@ t.test("with native NFS 4 ACLs, a user's own role wins over those of groups", as
       [WRITE_DATA, APPEND_DATA, DELETE_CHILD].every((each) => may(each) === isEditor)
     )
   })
-  t.doesNotThrow(() => fc.assert(rule))
+  await t.resolves(fc.assert(rule))
 })
 
 t.test("a folder's ACL gives its members back", async (t) => {
@@ -56,5 +56,5 @@ t.test("a folder's ACL gives its members back", async (t) => {
     grants,
     (kind, all) => sorted(grantsIn(kind, folderAcl(kind, all))) === sorted(all),
   )
-  t.doesNotThrow(() => fc.assert(rule))
+  await t.resolves(fc.assert(rule))
 })

@@ -43,7 +43,7 @@ export async function checkTwinProperty(disk: TeamDisk, otherDisk: string, examp
   run('mkdir', twinsTeam)
   const fillers = [disk.base, otherDisk].map((folder) => join(folder, 'filler'))
 
-  const play = fc.asyncProperty(files, steps, async (tree, all) => {
+  const play = fc.property(files, steps, async (tree, all) => {
     let grants = [grant(ann, 'editor'), grant(bob, 'editor')]
     const team = disk.team(grants)
     const folders = { team: team.at(), home: ann.home, 'other disk': otherDisk }
@@ -98,7 +98,7 @@ export async function checkTwinProperty(disk: TeamDisk, otherDisk: string, examp
     }
     remove(project, twin)
   })
-  await fc.assert(play, { numRuns: runs(examples), endOnFailure: true, includeErrorInReport: true })
+  await fc.assert(play, { numRuns: runs(examples), endOnFailure: true })
 }
 
 function writeProject(top: string, tree: Value<typeof files>): void {

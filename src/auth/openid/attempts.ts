@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http'
-import { parse, serialize } from 'cookie'
+import { parseCookie, stringifySetCookie } from 'cookie'
 import { EncryptJWT, jwtDecrypt } from 'jose'
 import type { Config } from '../../config.ts'
 import type { ClusterKey } from '../cluster-key.ts'
@@ -77,18 +77,26 @@ export class AttemptCookies<Attempt extends { readonly state: string } = SignInA
       .encrypt(this.#key)
     const start = this.#nameOf('', secure)
     // Browsers send the oldest cookie first (RFC 6265, 5.4).
-    const stored = Object.keys(parse(headers.cookie ?? '')).filter((name) => name.startsWith(start))
+    const stored = Object.keys(parseCookie(headers.cookie ?? '')).filter((name) =>
+      name.startsWith(start),
+    )
     const surplus = stored.slice(0, Math.max(0, stored.length + 1 - MAX_ATTEMPTS))
     return [
-      ...surplus.map((name) => serialize(name, '', cookieAttributes(secure, 0))),
-      serialize(this.#nameOf(state, secure), sealed, cookieAttributes(secure, ATTEMPT_SECONDS)),
+      ...surplus.map((name) =>
+        stringifySetCookie({ name, value: '', ...cookieAttributes(secure, 0) }),
+      ),
+      stringifySetCookie({
+        name: this.#nameOf(state, secure),
+        value: sealed,
+        ...cookieAttributes(secure, ATTEMPT_SECONDS),
+      }),
     ]
   }
 
   /** Returns the attempt with this state if this browser began it and it has not expired. */
   async find(state: string, { headers, secure }: RequestingBrowser): Promise<Attempt | undefined> {
     if (!STATE.test(state)) return undefined
-    const sealed = parse(headers.cookie ?? '')[this.#nameOf(state, secure)]
+    const sealed = parseCookie(headers.cookie ?? '')[this.#nameOf(state, secure)]
     if (!sealed) return undefined
     try {
       const { payload } = await jwtDecrypt(sealed, this.#key, {
@@ -107,7 +115,11 @@ export class AttemptCookies<Attempt extends { readonly state: string } = SignInA
 
   /** Returns the Set-Cookie header that deletes an attempt, because each one can be finished once. */
   clear({ state }: Pick<SignInAttempt, 'state'>, secure: boolean): string {
-    return serialize(this.#nameOf(state, secure), '', cookieAttributes(secure, 0))
+    return stringifySetCookie({
+      name: this.#nameOf(state, secure),
+      value: '',
+      ...cookieAttributes(secure, 0),
+    })
   }
 
   // With this prefix, browsers accept the cookie only from this host, so that no other site can plant an attempt.

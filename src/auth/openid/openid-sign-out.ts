@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http'
-import { parse, serialize } from 'cookie'
+import { parseCookie, stringifySetCookie } from 'cookie'
 import type { LiveConfig } from '../../config/live-config.ts'
 import type { Log } from '../../log.ts'
 import type { ClusterKey } from '../cluster-key.ts'
@@ -82,7 +82,7 @@ export class OpenIdSignOut {
     const { live, provider, renewals, log } = this.#deps
     const failed = (error: unknown): undefined =>
       void log.warn({ reason: describeFailure(error) }, 'cannot sign out at the identity provider')
-    const id = parse(cookie)[this.#cookie]
+    const id = parseCookie(cookie)[this.#cookie]
     const idToken = id === undefined ? undefined : await this.#idTokenOf(id).catch(failed)
     const home = redirectUri(live.config.routing.public_url ?? address)
     const page = await provider.signOutPage(idToken, home).catch(failed)
@@ -123,6 +123,13 @@ export class OpenIdSignOut {
   }
 
   #cookieOf(value: string, maxAge: number, place: CookiePlace): string {
-    return serialize(this.#cookie, value, { httpOnly: true, sameSite: 'lax', maxAge, ...place })
+    return stringifySetCookie({
+      name: this.#cookie,
+      value,
+      httpOnly: true,
+      sameSite: 'lax',
+      maxAge,
+      ...place,
+    })
   }
 }

@@ -134,12 +134,10 @@ function valueElements(assertion: XmlElement, name: string): readonly XmlElement
     having('Name', OIDS.get(name)),
     having('FriendlyName', name),
   ]
-  return (
-    (choices.find((found) => found.length > 0) ?? [])
-      .flatMap((attribute) => elementsAt(attribute, 'AttributeValue'))
-      // The value of eduPersonTargetedID is a NameID.
-      .map((value) => elementsAt(value, 'NameID')[0] ?? value)
-  )
+  return (choices.find((found) => found.length > 0) ?? [])
+    .flatMap((attribute) => elementsAt(attribute, 'AttributeValue'))
+    // The value of eduPersonTargetedID is a NameID.
+    .map((value) => elementsAt(value, 'NameID')[0] ?? value)
 }
 
 function attributesIn(assertion: XmlElement): readonly XmlElement[] {

@@ -28,11 +28,13 @@ export function guardedAgent({
 }): Agent {
   const connect = buildConnector({
     timeout,
+    allowH2: false,
     lookup: publicOnly(lookup),
     secureContext: trustedContext(),
   })
   return new Agent({
     pipelining: 0,
+    allowH2: false,
     connect: (options, callback) => {
       const host = options.hostname.replace(/^\[(.*)\]$/, '$1')
       // IP addresses are not passed to `lookup`, so check them here.

@@ -79,7 +79,8 @@ export class ApiForwarder {
     app.setErrorHandler((error, request, reply) => this.#fail(request, reply, error))
     await app.register(httpProxy, {
       upstream: '',
-      undici: { request: sendOnPool as Dispatcher['request'] },
+      // The plugin's types come from another version of undici.
+      undici: { request: sendOnPool as never },
       proxyPayloads: false,
       replyOptions: {
         getUpstream: ({ raw }) => this.#forwardingOf(raw).target.peer.url,

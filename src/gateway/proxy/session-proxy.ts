@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream'
 import { AtelierError } from '../../errors.ts'
 import type { Log } from '../../log.ts'
 import { type Client, HOP_HEADER } from '../../nodes/peers/sealed-hops.ts'
-import { hasBody } from '../http-server.ts'
+import { endWithError, hasBody } from '../http-server.ts'
 import { Failures } from './failures.ts'
 import { RequestForwarder } from './request-forwarder.ts'
 import { WAIT_TIMES, type WaitTimes } from '../../nodes/peers/known-peers.ts'
@@ -98,17 +98,15 @@ export class SessionProxy {
    * request.
    */
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
-    if (!(socket instanceof Socket)) {
-      socket.destroy()
+    // A body could contain a smuggled request. Node may then give a wrapper instead of the socket.
+    if (hasBody(request) || !(socket instanceof Socket)) {
+      endWithError(socket, new AtelierError('BAD_REQUEST'))
     } else if (this.#phase !== 'serving') {
       // A new tunnel would be closed immediately.
       const error = new AtelierError('NODE_STOPPING')
       this.#failures.send(request, responseOn(socket, request), error)
     } else if (isWebSocketUpgrade(request)) {
       this.#upgrades.accept(request, socket, head).catch(() => socket.destroy())
-    } else if (hasBody(request)) {
-      // Node has stopped parsing, so the end of the body cannot be determined.
-      this.#failures.send(request, responseOn(socket, request), new AtelierError('BAD_REQUEST'))
     } else {
       // The server may ignore upgrades that it does not offer, such as h2c (RFC 9110, 7.8).
       this.handle(request, responseOn(socket, request))
@@ -152,12 +150,9 @@ export class SessionProxy {
   }
 }
 
-/**
- * True for a WebSocket request without a body (RFC 6455, 4.1). A body could contain a smuggled
- * request.
- */
+/** True for a WebSocket request (RFC 6455, 4.1). */
 function isWebSocketUpgrade({ method, headers }: IncomingMessage): boolean {
-  return method === 'GET' && headers.upgrade?.toLowerCase() === 'websocket' && !hasBody({ headers })
+  return method === 'GET' && headers.upgrade?.toLowerCase() === 'websocket'
 }
 
 /** True for a WebSocket request that lost its Upgrade header on the way. */

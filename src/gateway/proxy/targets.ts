@@ -325,6 +325,8 @@ function pool(
   return new Pool(url, {
     connections,
     pipelining: 1,
+    // A pool that expects HTTP/2 opens no further connection before the first one is established.
+    allowH2: false,
     maxHeaderSize: HEADER_BYTES,
     headersTimeout: 0,
     bodyTimeout: 0,

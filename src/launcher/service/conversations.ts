@@ -48,12 +48,9 @@ export class Conversations {
 
   /** Chooses so that a client with many attempts displaces only its own. */
   #oldestOfBusiestAddress(): string {
-    const byAddress = new Map<string, string[]>()
-    for (const [id, { remoteHost }] of this.#waiting) {
-      byAddress.set(remoteHost, [...(byAddress.get(remoteHost) ?? []), id])
-    }
+    const byAddress = Map.groupBy(this.#waiting, ([, { remoteHost }]) => remoteHost)
     const [busiest] = [...byAddress.values()].toSorted((a, b) => b.length - a.length)
-    return busiest?.[0] ?? ''
+    return busiest?.[0]?.[0] ?? ''
   }
 
   #abandon(id: string): void {

@@ -48,6 +48,7 @@ export class PeerClient {
         timeout: CONNECT_TIMEOUT_MS,
         ...(trust && { secureContext: trust }),
       },
+      allowH2: false,
       headersTimeout: 10_000,
       bodyTimeout: 0,
     })

@@ -41,7 +41,7 @@ function Steps({ session }: { session: SessionView }): ReactNode {
     <>
       <Text>
         Your own editor, terminal and rsync can work in the session <b>{labelOf(session)}</b>. Your
-        computer needs OpenSSH, and Node 20 or newer.
+        computer needs OpenSSH, and Node 26 or newer.
       </Text>
       <SectionTitle>Once on each computer</SectionTitle>
       <List type="ordered" spacing="sm">

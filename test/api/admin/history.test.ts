@@ -46,7 +46,7 @@ t.test('the CSV export quotes cells correctly and escapes formulas', (t) => {
 t.test('no cell is a formula in a spreadsheet that splits at semicolons or tabs', async (t) => {
   t.equal(csvLine(['x;=1+1;.csv', 'a; b']), `"x;'=1+1;.csv",a; b\r\n`)
   const text = fc.string({ unit: fc.constantFrom(...';\t\r\n", =+-@a'.split('')) })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(text), (cells) =>
       csvLine(['first', ...cells])
         .split(/[;\t\r\n]/)

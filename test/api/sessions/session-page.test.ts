@@ -57,40 +57,42 @@ t.test('filters and sorts sessions', (t) => {
   t.end()
 })
 
-t.test('pages contain each session once, in order, even if other sessions come and go', (t) => {
-  const sessions = fc.uniqueArray(
-    fc.record({ id: fc.stringMatching(/^[0-9a-z]{1,3}$/), second: fc.nat(3) }),
-    { selector: ({ id }) => id, maxLength: 20 },
-  )
-  const property = fc.property(
-    sessions,
-    fc.constantFrom(...SESSION_SORTS),
-    fc.integer({ min: 1, max: 5 }),
-    fc.infiniteStream(fc.boolean()),
-    (stay, sort, limit, coins) => {
-      const list = stay.map(({ id, second }) =>
-        json({ id, createdAt: at(second), lastUsedAt: at(3 - second) }),
-      )
-      const others = list.map((each) => ({ ...each, id: `${each.id}-other` }))
-      const seen: string[] = []
-      let cursor: string | undefined
-      do {
-        const now = [...list, ...others.filter(() => coins.next().value)]
-        const page = sessionPage(now, { sort, limit, cursor })
-        if (page.items.length > limit) return false
-        seen.push(...ids(page.items))
-        cursor = page.next ?? undefined
-      } while (cursor !== undefined)
-      const ours = seen.filter((id) => !id.endsWith('-other'))
-      const wanted = ids(sessionPage(list, { ...everything, sort }).items)
-      return ours.join() === wanted.join() && new Set(seen).size === seen.length
-    },
-  )
-  fc.assert(property)
-  t.end()
-})
+t.test(
+  'pages contain each session once, in order, even if other sessions come and go',
+  async () => {
+    const sessions = fc.uniqueArray(
+      fc.record({ id: fc.stringMatching(/^[0-9a-z]{1,3}$/), second: fc.nat(3) }),
+      { selector: ({ id }) => id, maxLength: 20 },
+    )
+    const property = fc.property(
+      sessions,
+      fc.constantFrom(...SESSION_SORTS),
+      fc.integer({ min: 1, max: 5 }),
+      fc.iterator(fc.boolean(), { minLength: Infinity }),
+      (stay, sort, limit, coins) => {
+        const list = stay.map(({ id, second }) =>
+          json({ id, createdAt: at(second), lastUsedAt: at(3 - second) }),
+        )
+        const others = list.map((each) => ({ ...each, id: `${each.id}-other` }))
+        const seen: string[] = []
+        let cursor: string | undefined
+        do {
+          const now = [...list, ...others.filter(() => coins.next().value)]
+          const page = sessionPage(now, { sort, limit, cursor })
+          if (page.items.length > limit) return false
+          seen.push(...ids(page.items))
+          cursor = page.next ?? undefined
+        } while (cursor !== undefined)
+        const ours = seen.filter((id) => !id.endsWith('-other'))
+        const wanted = ids(sessionPage(list, { ...everything, sort }).items)
+        return ours.join() === wanted.join() && new Set(seen).size === seen.length
+      },
+    )
+    await fc.assert(property)
+  },
+)
 
-t.test('reads its own cursors, and rejects any other text', (t) => {
+t.test('reads its own cursors, and rejects any other text', async (t) => {
   const cursor = { sort: 'createdAt', time: 1_767_268_800_000, id: 'abc' }
   t.strictSame(readCursor(writeCursor(cursor), 'createdAt'), cursor)
   t.match(writeCursor(cursor), /^[\w-]+$/)
@@ -98,7 +100,7 @@ t.test('reads its own cursors, and rejects any other text', (t) => {
     code: 'BAD_REQUEST',
     message: 'cursor: belongs to a list with sort=createdAt.',
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.string(), fc.base64String(), fc.json()), (text) => {
       try {
         readCursor(text, 'createdAt')
@@ -108,5 +110,4 @@ t.test('reads its own cursors, and rejects any other text', (t) => {
       }
     }),
   )
-  t.end()
 })

@@ -20,7 +20,7 @@ t.test('every name gives a usable one, and similar names give different ones', a
     fc.string({ unit: 'binary' }),
     fc.stringMatching(/^[\d.-]{0,40}$/, { size: 'max' }),
   )
-  fc.assert(fc.property(text, (sent) => LINUX_NAME.test(linuxName(sent))))
+  await fc.assert(fc.property(text, (sent) => LINUX_NAME.test(linuxName(sent))))
   const long = 'a'.repeat(40)
   const similar = ['jorg', 'jörg', 'jørg', '李', '王', 'a@x.org', 'a@y.org', `${long}1`, `${long}2`]
   t.equal(new Set(similar.map(linuxName)).size, similar.length)

@@ -105,9 +105,9 @@ t.test('ATELIER_ADDRESS and ATELIER_TOKEN must both be valid, or both be unset',
   }
 })
 
-t.test('an error never contains the token from the environment', (t) => {
+t.test('an error never contains the token from the environment', async () => {
   const text = fc.oneof(fc.string({ unit: 'binary' }), fc.webUrl(), fc.constant(TOKEN))
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.stringMatching(/^[^\s]{8,}$/), (address, secret) => {
       fc.pre(!address.includes(secret))
       try {
@@ -118,23 +118,21 @@ t.test('an error never contains the token from the environment', (t) => {
       }
     }),
   )
-  t.end()
 })
 
-t.test('accepts a lifetime in days within the limits', (t) => {
-  fc.assert(
+t.test('accepts a lifetime in days within the limits', async (t) => {
+  await fc.assert(
     fc.property(fc.integer({ min: -5, max: 20_000 }), (days) => {
       assert.equal(readLifetime(`${days}d`), days >= 1 && days <= 3650 ? days : undefined)
     }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (text) => {
       const days = readLifetime(text)
       if (days !== undefined && days !== null) assert.equal(`${days}d`, text.replace(/^0+/, ''))
     }),
   )
   t.equal(readLifetime('never'), null)
-  t.end()
 })
 
 /** Starts an API that always sends the same response, and returns the environment variables for it. */

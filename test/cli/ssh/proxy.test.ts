@@ -92,7 +92,8 @@ t.test('resumes the same connection without its key, and loses no data', async (
       { session: 's1', stream },
     ],
   )
-  t.strictSame([String(output.read()), sockets[1]?.pieces], ['one two', ['meanwhile']])
+  const printed = String(output.read(output.readableLength))
+  t.strictSame([printed, sockets[1]?.pieces], ['one two', ['meanwhile']])
   t.strictSame([sockets[1]?.isPaused, proxy.said], [false, []])
 })
 

@@ -67,8 +67,8 @@ name = "two"
   t.end()
 })
 
-t.test('finds the line of every key in any document that smol-toml can parse', (t) => {
-  fc.assert(
+t.test('finds the line of every key in any document that smol-toml can parse', async () => {
+  await fc.assert(
     fc.property(tomlDocuments, fc.constantFrom('\n', '\r\n'), (document, lineEnd) => {
       const { text, expected } = written(document)
       const file = text.replaceAll('\n', lineEnd)
@@ -78,11 +78,10 @@ t.test('finds the line of every key in any document that smol-toml can parse', (
     }),
     { numRuns: runs(50) },
   )
-  t.end()
 })
 
-t.test('terminates for any text', (t) => {
-  fc.assert(
+t.test('terminates for any text', async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: fc.constantFrom(...'[]{}=,.#"\'\n ab1\\'.split('')) }),
       (text) => {
@@ -90,7 +89,6 @@ t.test('terminates for any text', (t) => {
       },
     ),
   )
-  t.end()
 })
 
 function valueAt(value: unknown, path: TomlPath): unknown {

@@ -59,7 +59,7 @@ t.test('accepts only addresses of the public Internet', async (t) => {
 
 t.test('rejects private IPv4 addresses in every notation', async (t) => {
   const anyByte = fc.integer({ min: 0, max: 255 })
-  fc.assert(
+  await fc.assert(
     fc.property(anyByte, anyByte, anyByte, fc.constantFrom('10.', '127.'), (a, b, c, net) => {
       const plain = `${net}${a}.${b}.${c}`
       return ['', '::ffff:', '::', '64:ff9b::'].every((form) => !isPublicAddress(form + plain))

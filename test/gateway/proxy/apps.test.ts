@@ -350,7 +350,7 @@ t.test('another program that has taken over the port gets no data', async (t) =>
   const got: Buffer[] = []
   const stranger = createNetServer((socket) => {
     socket.on('error', () => {})
-    socket.on('data', (chunk) => got.push(chunk))
+    socket.on('data', (chunk: Buffer) => got.push(chunk))
     // The Launcher reports the change only after the proxy has connected.
     host.served = []
   })

@@ -8,7 +8,7 @@ import { EarlyBytes } from '../../../src/gateway/proxy/tunnel.ts'
 t.test('data that a browser sends early is kept completely and in order', async () => {
   const chunks = fc.array(fc.uint8Array({ minLength: 1, maxLength: 50 }), { maxLength: 10 })
   await fc.assert(
-    fc.asyncProperty(fc.uint8Array({ maxLength: 20 }), chunks, async (head, sent) => {
+    fc.property(fc.uint8Array({ maxLength: 20 }), chunks, async (head, sent) => {
       const socket = new PassThrough()
       let left = 0
       const early = new EarlyBytes({

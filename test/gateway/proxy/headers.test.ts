@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http'
-import { parse as parseCookies } from 'cookie'
+import { parseCookie } from 'cookie'
 import assert from 'node:assert/strict'
 import { fc, runs } from '../../fixtures/properties.ts'
 import t from 'tap'
@@ -261,8 +261,8 @@ const headerValue = fc.oneof(
 )
 const anyHeaders = fc.dictionary(headerName, headerValue, { noNullPrototype: true, maxKeys: 8 })
 
-t.test('an IDE never gets hop-by-hop headers or credentials of Atelier', (t) => {
-  fc.assert(
+t.test('an IDE never gets hop-by-hop headers or credentials of Atelier', async () => {
+  await fc.assert(
     fc.property(anyHeaders, fc.boolean(), (headers, keeps) => {
       const out = requestHeaders(request(headers), client, keeps ? keeping : stripping)
       for (const name of Object.keys(out)) {
@@ -271,13 +271,12 @@ t.test('an IDE never gets hop-by-hop headers or credentials of Atelier', (t) => 
       assert.equal(out['x-forwarded-for'], client.address)
       assert.equal(out['host'], headers['host'])
       assert.doesNotMatch(out['authorization'] ?? '', /^\s*bearer\s+atl_/i)
-      for (const name of Object.keys(parseCookies(out['cookie'] ?? ''))) {
+      for (const name of Object.keys(parseCookie(out['cookie'] ?? ''))) {
         assert.doesNotMatch(name, /^atelier/i)
       }
     }),
     { numRuns: runs(100) },
   )
-  t.end()
 })
 
 const cookiePiece = fc.constantFrom(
@@ -305,25 +304,24 @@ const cookiePiece = fc.constantFrom(
 )
 const cookieText = fc.array(cookiePiece, { maxLength: 12 }).map((pieces) => pieces.join(''))
 
-t.test('an IDE gets all cookies unchanged, except those of Atelier', (t) => {
-  fc.assert(
+t.test('an IDE gets all cookies unchanged, except those of Atelier', async () => {
+  await fc.assert(
     fc.property(cookieText, (cookie) => {
-      const others = Object.entries(parseCookies(cookie)).filter(
+      const others = Object.entries(parseCookie(cookie)).filter(
         ([name]) => name !== '' && !/^(__host-|__secure-)?atelier/i.test(name),
       )
       const seen = requestHeaders(request({ cookie }), client, stripping)['cookie'] ?? ''
-      const named = Object.entries(parseCookies(seen)).filter(([name]) => name !== '')
+      const named = Object.entries(parseCookie(seen)).filter(([name]) => name !== '')
       assert.deepEqual(named, others)
     }),
     { numRuns: runs(200) },
   )
-  t.end()
 })
 
 t.test(
   'every cookie of an IDE is limited to its session, and none replaces a cookie of Atelier',
-  (t) => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(cookieText, fc.boolean(), (cookie, keeps) => {
         const out = responseHeaders({ 'set-cookie': [cookie] }, 'h', keeps ? keeping : stripping)
         for (const confined of out['set-cookie'] ?? []) {
@@ -341,7 +339,6 @@ t.test(
       }),
       { numRuns: runs(200) },
     )
-    t.end()
   },
 )
 
@@ -370,9 +367,9 @@ const locationPiece = fc.constantFrom(
 )
 const anyLocation = fc.array(locationPiece, { maxLength: 8 }).map((pieces) => pieces.join(''))
 
-t.test('a redirect of an IDE to the same host stays below the prefix of its session', (t) => {
+t.test('a redirect of an IDE to the same host stays below the prefix of its session', async () => {
   const base = 'http://bench.example/s/abc/'
-  fc.assert(
+  await fc.assert(
     fc.property(anyLocation, (location) => {
       const confined = responseHeaders({ location }, 'bench.example', stripping).location ?? ''
       // The proxy leaves relative and invalid URLs to the browser.
@@ -383,13 +380,12 @@ t.test('a redirect of an IDE to the same host stays below the prefix of its sess
     }),
     { numRuns: runs(500) },
   )
-  t.end()
 })
 
-t.test('a redirect to a path never leads to another host', (t) => {
+t.test('a redirect to a path never leads to another host', async () => {
   const path = anyLocation.map((location) => `/${location.replace(/^[/\\\t]+/, '')}`)
   const base = 'http://bench.example/s/abc/'
-  fc.assert(
+  await fc.assert(
     fc.property(path, fc.boolean(), (location, keeps) => {
       const scope = keeps ? keeping : stripping
       const confined = responseHeaders({ location }, 'bench.example', scope).location ?? ''
@@ -398,5 +394,4 @@ t.test('a redirect to a path never leads to another host', (t) => {
     }),
     { numRuns: runs(200) },
   )
-  t.end()
 })

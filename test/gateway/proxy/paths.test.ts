@@ -71,7 +71,7 @@ t.test(
       .map(([start, rest]) => start + rest.join(''))
     let passed = 0
     await fc.assert(
-      fc.asyncProperty(url, fc.boolean(), async (url, upgrade) => {
+      fc.property(url, fc.boolean(), async (url, upgrade) => {
         hits.length = 0
         admitted.length = 0
         const headers = upgrade ? 'Connection: Upgrade\r\nUpgrade: websocket' : 'Connection: close'

@@ -114,7 +114,7 @@ t.test('requests to an app never leave the path of its port', async () => {
     '#',
     '//',
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 12 }), (pieces) => {
       const url = `/s/abc/p/${pieces.join('')}`
       let route: ReturnType<typeof parseRoute>
@@ -177,7 +177,7 @@ t.test('browsers resolve every accepted URL to a path below the session', async 
     ';',
     '@',
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 12 }), (pieces) => {
       const url = `/s/abc/${pieces.join('')}`
       let route: ReturnType<typeof parseRoute>
@@ -267,7 +267,7 @@ t.test('a request is forwarded at most once, even if the nodes have different da
     { kind: 'address', host: 'n1', port: 1 },
   )
   const view = fc.record({ node: names, state, location })
-  fc.assert(
+  await fc.assert(
     fc.property(names, fc.array(view, { minLength: 3, maxLength: 3 }), (first, views) => {
       const stops: string[] = []
       let node: string | undefined = first
@@ -290,13 +290,13 @@ t.test('a request is forwarded at most once, even if the nodes have different da
   )
 })
 
-t.test('the server passes every URL of a session to the session proxy', (t) => {
+t.test('the server passes every URL of a session to the session proxy', async () => {
   const piece = fc.constantFrom('/s', '/', 's', 'abc', '?', '#', '%', '..', '/s/abc/', '\\', 'x')
   const anything = fc.oneof(
     fc.array(piece, { maxLength: 8 }).map((pieces) => pieces.join('')),
     fc.string({ unit: 'binary' }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(anything, (url) => {
       try {
         const route = parseRoute(url)
@@ -308,7 +308,6 @@ t.test('the server passes every URL of a session to the session proxy', (t) => {
     }),
     { numRuns: runs(500) },
   )
-  t.end()
 })
 
 t.test('only a relay forwards a request again, and never to another relay', async (t) => {

@@ -31,8 +31,8 @@ t.test('reads the wanted messages from chunks of any size, and skips the others'
     { maxLength: 8 },
   )
   const size = fc.oneof(fc.integer({ min: 1, max: 15 }), fc.integer({ min: 1, max: 5000 }))
-  fc.assert(
-    fc.property(frames, fc.infiniteStream(size), (sent, sizes) => {
+  await fc.assert(
+    fc.property(frames, fc.iterator(size, { minLength: Infinity }), (sent, sizes) => {
       const payload = (length: number) => Buffer.alloc(length, 'abcdefg')
       const bytes = Buffer.concat(sent.map(({ opcode, length }) => encode(opcode, payload(length))))
       const told: Frame[] = []
@@ -65,7 +65,7 @@ t.test('reads the wanted messages from chunks of any size, and skips the others'
 })
 
 t.test('invalid data causes no error', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 40 })), (chunks) => {
       const reader = new FrameReader({
         startBytes: 16,

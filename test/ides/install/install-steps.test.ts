@@ -20,7 +20,7 @@ t.test(
   'progress estimated from the elapsed time never decreases and never reaches 100 %',
   async (t) => {
     const time = fc.double({ min: 0, max: 1e6, noNaN: true })
-    fc.assert(
+    await fc.assert(
       fc.property(time, time, (a, b) => {
         const [early, late] = a < b ? [a, b] : [b, a]
         return (

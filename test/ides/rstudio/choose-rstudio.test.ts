@@ -1,4 +1,4 @@
-import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { chmodSync, copyFileSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import t, { type Test } from 'tap'
 import { environmentOfR, findServerR } from '../../../src/ides/rstudio/front/choose-r.ts'
@@ -51,6 +51,8 @@ t.test('a session finds the RStudio Server of its image', needs('mounts'), async
   chmodSync(image, 0o755)
   mkdirSync(join(image, 'usr-local-bin'))
   symlinkSync(await placeRServer(await dataDirectory(t)), join(image, 'usr-local-bin/rserver'))
+  // The mount hides the machine's Node, if that is in the same folder.
+  copyFileSync(process.execPath, join(image, 'usr-local-bin/node'))
   const mount = { source: join(image, 'usr-local-bin'), target: '/usr/local/bin' }
   const pageOf = async (environment: Record<string, string>) =>
     (await (await startIde(t, 'rstudio', { mount, environment })).ask('GET', '/')).body

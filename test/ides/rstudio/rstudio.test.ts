@@ -72,7 +72,7 @@ t.test('reads only the listed options of a help text, not those in its prose', a
     line: `${pair[1]}${pair[0]} arg (=1)  what it does, see --${pair[0]}x`,
   }))
   const prose = name.map((word) => ({ name: undefined, line: `Use ${word} with --${word} here` }))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.oneof(listed, prose)), fc.constantFrom('\n', '\r\n'), (lines, end) => {
       const names = lines.flatMap((each) => each.name ?? [])
       const help = lines.map(({ line }) => line).join(end)

@@ -186,8 +186,8 @@ t.test('all bytes arrive once and in order, wherever WebSockets break', async (t
     fc.boolean(),
     fc.nat(300),
   )
-  const { counterexample } = await fc.check(
-    fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
+  await fc.assert(
+    fc.property(fc.array(step, { maxLength: 30 }), async (steps) => {
       const [a, b] = [newEnd(), newEnd()]
       const arrived = Promise.all([b, a].map(({ output }) => buffer(output as PassThrough)))
       const written: [Buffer[], Buffer[]] = [[], []]
@@ -212,5 +212,4 @@ t.test('all bytes arrive once and in order, wherever WebSockets break', async (t
     }),
     { numRuns: runs(40) },
   )
-  t.equal(counterexample, null)
 })

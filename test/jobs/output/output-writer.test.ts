@@ -85,7 +85,7 @@ t.test('stores each stream exactly, even if the writer is interrupted', async (t
   })
   await t.resolves(
     fc.assert(
-      fc.asyncProperty(anyRun, async ({ printed, broken }) => {
+      fc.property(anyRun, async ({ printed, broken }) => {
         await withFiles(async (files) => {
           for (const [breaking, places] of broken) {
             await tell(files, cutAnew(printed, places), breaking)
@@ -123,7 +123,7 @@ t.test('stores each stream exactly, even if the writer is interrupted', async (t
 t.test('finds the same lines no matter how the bytes are split', async (t) => {
   await t.resolves(
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         anyPrinted,
         fc.array(fc.integer({ min: 1, max: 9000 })),
         async (printed, steps) => {

@@ -46,7 +46,7 @@ t.test('shows any line as a terminal does, also after it was shortened', async (
     assert.equal(visibleLine(line), terminal(line))
     assert.equal(visibleLine(shortenedLine(line) + more), terminal(line + more))
   })
-  t.doesNotThrow(() => fc.assert(property, { numRuns: runs(300) }))
+  await t.resolves(fc.assert(property, { numRuns: runs(300) }))
 })
 
 t.test(

@@ -54,7 +54,7 @@ t.test('after any outage, each scheduled time runs at most once', async (t) => {
   const anyLate = fc.array(fc.integer({ min: 0, max: 5_000_000 }), { minLength: 1, maxLength: 20 })
   const anyRule = fc.constantFrom('skip', 'once')
   const anyCron = fc.constantFrom('*/10 * * * *', '* * * * *', '*/15 * * * * *', '0 10 * * *')
-  fc.assert(
+  await fc.assert(
     fc.property(anyCron, anyRule, anyLate, (cron, missed, lates) => {
       const timing = { cron, timeZone: 'Europe/Berlin' }
       const run: number[] = []

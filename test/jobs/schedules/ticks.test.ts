@@ -228,7 +228,7 @@ const anyTime = fc
   .map((ms) => new Date(ms))
 
 t.test('tickAfter and latestTick find the same scheduled times', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(anyTiming, anyTime, (timing, time) => {
       const next = tickAfter(timing, time)
       if (next === null || next <= time || next.getTime() % 1000 !== 0) return false

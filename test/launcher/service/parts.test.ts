@@ -63,7 +63,7 @@ t.test("translates a plugin's error codes to those of the Atelier API", async (t
 t.test('reads any values from lines of JSON, in chunks of any size', async () => {
   const cuts = fc.array(fc.integer({ min: 1, max: 30 }))
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.jsonValue()), cuts, async (values, sizes) => {
+    fc.property(fc.array(fc.jsonValue()), cuts, async (values, sizes) => {
       let text = ''
       for await (const line of toLines(chunks(...values.map((value) => ({ value }))))) text += line
       const received: unknown[] = []
@@ -75,7 +75,7 @@ t.test('reads any values from lines of JSON, in chunks of any size', async () =>
 
 t.test('returns all lines before the first invalid JSON, and then fails', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.string({ unit: 'binary' }), async (text) => {
+    fc.property(fc.string({ unit: 'binary' }), async (text) => {
       const said = text.split('\n').slice(0, -1)
       const received: unknown[] = []
       try {
@@ -92,7 +92,7 @@ t.test('returns all lines before the first invalid JSON, and then fails', async 
 
 t.test('a tail of complete characters is always the end of the text', async () => {
   const text = fc.string({ unit: 'binary' }).map((each) => Buffer.from(each).toString())
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.nat(), (all, at) => {
       const bytes = Buffer.from(all)
       const begin = bytes.length === 0 ? 0 : at % bytes.length

@@ -20,7 +20,7 @@ function frame(body: string, length = Buffer.byteLength(body)): Buffer {
 
 t.test('decodes messages from chunks of any size', async () => {
   const messages = fc.array(fc.record({ text: fc.string({ unit: 'grapheme' }), n: fc.integer() }))
-  fc.assert(
+  await fc.assert(
     fc.property(messages, fc.array(fc.integer({ min: 1, max: 40 })), (sent, cuts) => {
       const bytes = Buffer.concat(sent.map((each) => encodeFrame(each)))
       const decoder = new FrameDecoder()
@@ -90,7 +90,7 @@ t.test('reads any job that a plugin reports, even if empty fields are missing', 
     },
     { noNullPrototype: true },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(job, (told) => {
       const full = Object.entries(told).filter(([, value]) => value !== '' && value !== null)
       const sparse = Object.fromEntries(
@@ -116,7 +116,7 @@ t.test('every message is either read as a valid request or refused', async () =>
     },
     { requiredKeys: [] },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.jsonValue(), message), (value) => {
       const read = request.safeParse(value)
       if (!read.success) return

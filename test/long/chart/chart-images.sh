@@ -10,7 +10,7 @@ cd "$(dirname "$0")/../../.."
 image=$PWD/test/fixtures/kubernetes/image.sh
 cache=$(test/fixtures/cache.sh)/kubernetes
 debian=docker.io/library/debian:bookworm-slim
-node=docker.io/library/node:24-bookworm-slim
+node=docker.io/library/node:26-bookworm-slim
 postgres=docker.io/library/postgres:17
 
 # A separate mount namespace removes buildah's mounts when this shell ends.
@@ -59,6 +59,7 @@ make_node() {
   cp -r "$(npm root --global)/npm" "$work/node/npm"
   cat >"$work/node/Dockerfile" <<END
 FROM $debian
+RUN apt-get update && apt-get install --yes libatomic1
 COPY node /usr/local/bin/node
 COPY npm /usr/local/lib/node_modules/npm
 RUN ln -s ../lib/node_modules/npm/bin/npm-cli.js /usr/local/bin/npm && ln -s ../lib/node_modules/npm/bin/npx-cli.js /usr/local/bin/npx

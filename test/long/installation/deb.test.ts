@@ -72,6 +72,10 @@ t.test('the package has all files that the manual names', async (t) => {
   t.equal(await inside(`for path in ${paths.join(' ')}; do [ -e $path ] || echo $path; done`), '')
 })
 
+t.test('the Node of the package needs no libatomic of the system', async (t) => {
+  t.match(await inside(`ldd ${NODE}`), '=> /usr/lib/atelier/node/bin/libatomic.so.1')
+})
+
 t.test('the configured installation runs sessions', async (t) => {
   await inside(DATABASE)
   await inside('useradd --create-home --shell /bin/bash ada')

@@ -284,7 +284,7 @@ function isOutputOf({ source, text }: StoredCell): boolean {
   )
 }
 
-const sequences = fc.sample(sequence, runs(3))
+const sequences = await fc.sample(sequence, { numRuns: runs(3) })
 for (const [number, ide] of (['jupyter-notebook', 'jupyterlab'] as const).entries()) {
   await t.test(`in ${ide}, files get only output, and no result is lost`, async (t) => {
     const session = await user.start(ide)

@@ -219,7 +219,7 @@ t.test('with a Postgres that requires TLS', async (t) => {
     })
     return (pattern: RegExp) =>
       until(() => {
-        if (child.exitCode !== null) throw new Error(output)
+        if (child.nodeChildProcess.exitCode !== null) throw new Error(output)
         return pattern.exec(output)
       })
   }

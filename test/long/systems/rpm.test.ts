@@ -122,7 +122,7 @@ t.test("node, Launcher, sign-in and jobs run on Red Hat's glibc and libstdc++", 
 mkdir /opt/older && cp ${SYSTEMS}/bullseye/lib/*/libcrypt.so.1 /opt/older/
 cp ${NODE} ${NODE}.new
 patchelf --set-interpreter ${glibc}/ld-linux-x86-64.so.2 ${NODE}.new
-patchelf --force-rpath --set-rpath ${glibc}:${SYSTEMS}/red-hat-9/lib:/opt/older:/lib/x86_64-linux-gnu ${NODE}.new
+patchelf --force-rpath --set-rpath '$ORIGIN':${glibc}:${SYSTEMS}/red-hat-9/lib:/opt/older:/lib/x86_64-linux-gnu ${NODE}.new
 mv ${NODE}.new ${NODE}
 systemctl restart atelier-launcher.service atelier.service`)
   await untilReady()

@@ -8,7 +8,7 @@ t.test(
   'an axis of values has two to five different labels, and covers the highest value',
   async (t) => {
     const values = fc.tuple(fc.integer({ min: 0, max: 999 }), fc.integer({ min: -4, max: 10 }))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...CHARTS), values, ({ unit, format }, [digits, power]) => {
         const most = digits * 10 ** power
         const ticks = valueTicks(most, unit)

@@ -94,7 +94,7 @@ t.test("pictures come from the notebook or the user's files, never from other ho
 })
 
 t.test('anything that claims to be a notebook can be parsed', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.jsonValue(), (cell, output) => {
       parseNotebook(JSON.stringify({ cells: [cell, { cell_type: 'code', outputs: [output] }] }))
     }),

@@ -143,7 +143,7 @@ t.test('wherever a table is cut, it has only whole rows of the file', async (t) 
   const value = fc.string({ unit: fc.constantFrom('1', 'a', ',', ';', '"', '\n', '\\', ' ') })
   const rows = fc.array(fc.tuple(value, value), { minLength: 1 })
   const quote = (cell: string) => (/[,"\n]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell)
-  fc.assert(
+  await fc.assert(
     fc.property(rows, fc.nat(), (table, cut) => {
       const text = table.map((row) => `${row.map(quote).join(',')}\r\n`).join('')
       const cellsOf = (text: string, isWhole: boolean) =>

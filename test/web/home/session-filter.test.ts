@@ -26,7 +26,7 @@ const filters = fc.record(
 )
 
 t.test('restores any filter from the URL', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(filters, (filter) => {
       deepStrictEqual(parseFilter(filterQuery(filter)), filter)
     }),
@@ -35,7 +35,7 @@ t.test('restores any filter from the URL', async (t) => {
 })
 
 t.test('ignores invalid values in the URL', async (t) => {
-  fc.assert(fc.property(fc.string(), (query) => void filterQuery(parseFilter(query))))
+  await fc.assert(fc.property(fc.string(), (query) => void filterQuery(parseFilter(query))))
   t.strictSame(parseFilter('state=Nonesuch&ide=Emacs!&sort=-color&x=1'), NO_FILTER)
   t.strictSame(parseFilter('state=FAILED&sort=-cpu'), {
     ...NO_FILTER,

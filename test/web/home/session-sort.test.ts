@@ -52,7 +52,7 @@ t.test('sorting keeps every session exactly once', async (t) => {
     { noNullPrototype: true },
   )
   const many = manySessions(50)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.shuffledSubarray([...many]), orders, (some, order) => {
       const ids = sorted(some, order).map(({ id }) => id)
       deepStrictEqual(new Set(ids), new Set(some.map(({ id }) => id)))

@@ -43,7 +43,7 @@ t.test('selects all visible rows, then deselects them', async (t) => {
 
 t.test('never selects hidden rows', async (t) => {
   const clicks = fc.array(fc.tuple(fc.constantFrom(...shown, 'x'), fc.boolean()))
-  fc.assert(
+  await fc.assert(
     fc.property(clicks, fc.subarray(shown), (clicks, later) => {
       const selection = clicks.reduce((so, [id, range]) => click(so, id, range), NO_SELECTION)
       ok([...selection.ids].every((id) => shown.includes(id)))

@@ -91,7 +91,7 @@ t.test('for any output, the spans contain its plain text', async () => {
     fc.constantFrom('<', '&', '[31m', '\r', 'text'),
     fc.string(),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(unit, { maxLength: 20 }), (units) => {
       const line = units.join('')
       assert.equal(

@@ -63,7 +63,7 @@ t.test('plain text never contains control characters', async () => {
     fc.constantFrom(...`${E}[]\u0007\r\t;:0358m\u009b\u0000KX(`.split('')),
     fc.string(),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(unit, { maxLength: 40 }), (units) => {
       const line = units.join('')
       assert.doesNotMatch(shownLine(line).split(STYLE).join(''), /[^\P{Cc}\t]/u)

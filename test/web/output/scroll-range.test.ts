@@ -51,7 +51,7 @@ t.test('the scroll bar and the output have the same start, middle and end', asyn
 
 t.test('converts a scroll position to a place and back', async () => {
   const cases = fc.tuple(fc.nat({ max: 30_000_000 }), fc.double({ min: 0, max: 1, noNaN: true }))
-  fc.assert(
+  await fc.assert(
     fc.property(cases, ([lines, part]) => {
       const each = geometry(lines)
       const top = part * Math.max(0, scrollHeightOf(each) - each.viewPx)
@@ -98,7 +98,7 @@ t.test('scrolls wrapped lines by their heights', async (t) => {
 })
 
 t.test('renders a limited number of rows that fill the view', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.nat({ max: 30_000_000 }),
       fc.double({ min: 0, max: 1, noNaN: true }),

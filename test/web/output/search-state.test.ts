@@ -113,7 +113,7 @@ t.test('always finds all matches in order', async () => {
   const lines = 3000
   const matching = fc.uniqueArray(fc.nat({ max: lines - 1 }), { maxLength: 60 })
   const steps = fc.array(fc.constantFrom('next' as const, 'previous' as const), { maxLength: 12 })
-  fc.assert(
+  await fc.assert(
     fc.property(matching, fc.nat({ max: lines - 1 }), steps, (found, top, going) => {
       const sorted = found.toSorted((a, b) => a - b)
       const answer = answerOf(sorted, lines, 700)

@@ -26,7 +26,7 @@ const settings = fc.record(
 )
 
 t.test('restores any stored settings', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(settings, (written) =>
       deepStrictEqual(parseSettings(JSON.stringify(written)), written),
     ),
@@ -41,7 +41,7 @@ t.test('returns valid settings for any stored text', async (t) => {
     fc.json(),
     fc.dictionary(fc.constantFrom(...keys), fc.jsonValue()).map((value) => JSON.stringify(value)),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(rubbish, (text) => {
       const parsed = parseSettings(text)
       deepStrictEqual(Object.keys(parsed).toSorted(), keys.toSorted())

@@ -53,7 +53,7 @@ t.test('the next page is always on this site and never the sign-in page', async 
     '%5c',
   )
   const pieces = fc.array(piece, { maxLength: 8 }).map((each) => each.join(''))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(pieces, fc.webPath(), fc.string({ unit: 'binary' })), (wanted) => {
       const next = nextPath(wanted, origin)
       if (next === null) return

@@ -27,7 +27,7 @@ t.test('text is readable with any colour of a site, in light and dark', async (t
       shades.slice(6).every((shade) => contrast(shade, '#eef2ff') >= 4.5)
     )
   }
-  t.doesNotThrow(() =>
+  await t.resolves(
     fc.assert(fc.property(colours, isReadable), { examples: [['#ffffff'], ['#000000']] }),
   )
   t.equal(siteShades('#00693e')[8], 'rgba(0, 105, 62, 1)', 'a dark colour stays as it is')

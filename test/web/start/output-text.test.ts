@@ -78,7 +78,7 @@ t.test('output looks the same no matter how it is split into chunks', async () =
     '😀',
     'x'.repeat(1999),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 15 }), fc.array(cut), (all, sizes) => {
       const text = all.join('')
       const chunks: string[] = []
@@ -97,7 +97,7 @@ t.test('the shown output has no control characters and no overlong lines', async
     fc.string(),
   )
   const text = fc.array(unit, { maxLength: 40 }).map((units) => units.join(''))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(text), (chunks) => {
       const plain = shown(...chunks)
       assert.doesNotMatch(plain, /[^\P{Cc}\t\n\r]/u)

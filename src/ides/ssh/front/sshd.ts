@@ -97,11 +97,9 @@ function configText({ folder, user, sftpServer, forwards }: SshdSettings): strin
 }
 
 function variablesText(environment: NodeJS.ProcessEnv): string {
-  return (
-    Object.entries(environment)
-      .filter(([name]) => /^[A-Za-z_]\w*$/.test(name) && !NOT_INHERITED.test(name))
-      // With `command`, a variable that is read-only in this shell does not end it.
-      .map(([name, value = '']) => `command export ${name}=${shellQuote(value)} 2>/dev/null\n`)
-      .join('')
-  )
+  return Object.entries(environment)
+    .filter(([name]) => /^[A-Za-z_]\w*$/.test(name) && !NOT_INHERITED.test(name))
+    // With `command`, a variable that is read-only in this shell does not end it.
+    .map(([name, value = '']) => `command export ${name}=${shellQuote(value)} 2>/dev/null\n`)
+    .join('')
 }

@@ -148,8 +148,8 @@ function readName(pid: number): string {
 
 /** Returns the name of a process with question marks for characters other than printable ASCII. */
 export function printableName(name: string): string {
-  // Node 24 names its process after its first thread.
-  return name === 'MainThread' ? 'node' : name.replace(/[^\x20-\x7e]/g, '?')
+  // Node names its process after its first thread. Version 24, which VS Code uses, leaves out the prefix.
+  return /^(node-)?MainThread$/.test(name) ? 'node' : name.replace(/[^\x20-\x7e]/g, '?')
 }
 
 /** Returns what a process runs, and where. The values are empty if it has exited. */

@@ -209,7 +209,7 @@ export class KubernetesApi {
     const answer = await request(url, {
       method,
       dispatcher,
-      signal,
+      signal: signal ?? null,
       headersTimeout: this.#timeoutMs,
       bodyTimeout: silence,
       headers: {
@@ -247,13 +247,16 @@ export class KubernetesApi {
         Object.entries(tls).filter(([, value]) => value !== undefined),
       )
       const proxy = this.#config.getCurrentCluster()?.proxyUrl
+      // With HTTP/2, one dead connection would hold up all requests and watches.
+      const allowH2 = false
       const dispatcher = proxy
         ? new ProxyAgent({
             uri: proxy,
+            allowH2,
             requestTls: connect,
             proxyTls: { secureContext: trustedContext() },
           })
-        : new Agent({ connect: { ...connect, timeout: this.#timeoutMs } })
+        : new Agent({ allowH2, connect: { ...connect, timeout: this.#timeoutMs } })
       this.#connection = { mark, dispatcher }
     }
     const basic = auth && { authorization: `Basic ${Buffer.from(auth).toString('base64')}` }

@@ -7,6 +7,9 @@ atelier_check_node() {
   ATELIER_SAID=$("$1" --version 2>&1) && return
   # Without the loader of glibc, the shell says that the program itself is missing.
   case "$ATELIER_SAID" in
+    *'shared libraries: libatomic'*)
+      atelier_refuse "The image $GIVEN_IMAGE lacks libatomic, which the Node at $1 needs. Ask an administrator to add it, or to use the Node of Atelier's package."
+      ;;
     *GLIBC* | *CXXABI* | *'not found'* | *'No such file'* | *relocating*)
       printf '%s\n' "$ATELIER_SAID"
       atelier_refuse "The image $GIVEN_IMAGE lacks glibc 2.28 or newer with libstdc++, which sessions need. Choose another image: Debian 10, Ubuntu 20.04, RHEL 8 and newer work, but Alpine does not."

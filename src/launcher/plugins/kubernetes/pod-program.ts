@@ -71,7 +71,7 @@ const ENTRYPOINT_VARIABLES = ['TINI_SUBREAPER', 'JUPYTER_DOCKER_STACKS_QUIET'].m
 /** Returns whether the image's entrypoint runs its arguments. Kubernetes cannot tell, and many start a server instead. */
 function hasEntrypoint({ settings, choices }: ProgramDeps): boolean {
   return (settings.entrypoint_images ?? ENTRYPOINT_IMAGES).some((pattern) => {
-    const texts = pattern.split('*').map((text) => text.replaceAll(/\W/g, '\\$&'))
+    const texts = pattern.split('*').map((text) => RegExp.escape(text))
     return new RegExp(`^${texts.join('.*')}$`).test(choices.image)
   })
 }
@@ -139,6 +139,8 @@ function programsContainer({ config: { programs } }: ProgramDeps) {
   const script = [
     'cp "$1" "$3/node" && mkdir -p "$3/dist" && cp -r "$2/dist/src" "$3/dist/" && cp "$2/package.json" "$3/"',
     'cp -r "$2/dist/runtime" "$3/dist/"',
+    // The Node of Atelier's image loads this library from its own folder.
+    'library=$(dirname "$1")/libatomic.so.1 && { [ ! -e "$library" ] || cp "$library" "$3/"; }',
   ].join(' && ')
   return {
     name: 'programs',

@@ -4,7 +4,7 @@ import type { Limits } from '../kit/job-record.ts'
 import type { Enforcement } from './job-directory.ts'
 
 const MIB = 2 ** 20
-/** The limit for each process counts reserved memory too, and Node 24 reserves over 512 MiB at its start. */
+/** The limit for each process counts reserved memory too, and Node reserves over 512 MiB at its start. */
 const MIN_FOR_IDE = 1024 * MIB
 
 /** Adds a memory limit to those of a job that has none. Otherwise returns the same list. */

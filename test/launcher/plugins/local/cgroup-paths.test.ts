@@ -82,7 +82,9 @@ t.test('finds the cgroups of this process', async (t) => {
 t.test('unexpected text from the kernel causes no exception', async () => {
   const line = fc.oneof(fc.string(), fc.constantFrom(...V1.split('\n'), V2, '0::/x', '4:memory:/a'))
   const text = fc.array(line).map((lines) => lines.join('\n'))
-  fc.assert(fc.property(text, text, (own, mounts) => void findCgroupPaths(own, mounts, () => [])))
+  await fc.assert(
+    fc.property(text, text, (own, mounts) => void findCgroupPaths(own, mounts, () => [])),
+  )
 })
 
 const ALL: Limits = { cpus: 1.5, memoryBytes: 1 << 20, processes: 99, openFiles: 500, nice: 3 }
@@ -177,7 +179,7 @@ t.test('reads the resource limits of Posit and of Atelier', async (t) => {
 })
 
 t.test('every limit is either read as a number or refused', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...LIMIT_TYPES), fc.string(), (type, value) => {
       try {
         const read = Object.values(readLimits([{ type, value }])).filter((each) => each !== null)

@@ -58,7 +58,7 @@ t.test('reads any table in the format of the kernel', async () => {
   const big = anyListener.chain((each) =>
     fc.record({ port: fc.integer({ min: 1, max: 65_535 }) }).map(({ port }) => ({ ...each, port })),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(big, fc.boolean())), (entries) => {
       const table = entries.map(([each, listens]) => line(each, listens ? '0A' : '01')).join('')
       const listening = entries.filter(([, listens]) => listens).map(([each]) => each)
@@ -68,11 +68,13 @@ t.test('reads any table in the format of the kernel', async () => {
 })
 
 t.test('other text contains no sockets, and only links to sockets have an inode', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string(), (text) => parseListeners(text).every(({ inode }) => inode !== '')),
   )
-  fc.assert(fc.property(fc.nat(), (inode) => parseSocketLink(`socket:[${inode}]`) === `${inode}`))
-  fc.assert(fc.property(fc.string(), (text) => parseSocketLink(text) === undefined))
+  await fc.assert(
+    fc.property(fc.nat(), (inode) => parseSocketLink(`socket:[${inode}]`) === `${inode}`),
+  )
+  await fc.assert(fc.property(fc.string(), (text) => parseSocketLink(text) === undefined))
 })
 
 t.test('a port belongs to a job only at addresses where no other process responds', async (t) => {
@@ -132,7 +134,7 @@ t.test('a port belongs to a job only at addresses where no other process respond
 })
 
 t.test('a port never belongs to a job that does not hold its socket', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(anyListener),
       fc.uniqueArray(fc.integer({ min: 1, max: 20 })),

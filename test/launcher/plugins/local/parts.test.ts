@@ -222,7 +222,7 @@ t.test('reads any valid line of /proc/PID/stat', async () => {
   const field = fc.nat({ max: 2 ** 31 })
   const fields = fc.array(field, { minLength: 49, maxLength: 49 })
   const name = fc.string({ unit: fc.constantFrom(...'() \n0aSR'.split('')), maxLength: 15 })
-  fc.assert(
+  await fc.assert(
     fc.property(
       field,
       name,
@@ -245,21 +245,21 @@ t.test('reads any valid line of /proc/PID/stat', async () => {
     ),
   )
   const junk = fc.string({ unit: fc.constantFrom(...'() 12S\n'.split('')), maxLength: 80 })
-  fc.assert(fc.property(junk, (text) => void parseStat(text)))
+  await fc.assert(fc.property(junk, (text) => void parseStat(text)))
 })
 
 t.test("a job's id is read from any environment, and memory from any status", async () => {
   const word = fc.stringMatching(/^[A-Z_]{1,15}$/).filter((each) => each !== 'ATELIER_JOB_ID')
   const value = fc.string({ unit: 'binary' }).map((each) => each.replaceAll('\0', ''))
   const others = fc.array(fc.tuple(word, value).map((pair) => pair.join('=')))
-  fc.assert(
+  await fc.assert(
     fc.property(others, others, fc.stringMatching(/^[\w-]*$/), (before, after, id) => {
       const environ = (entries: readonly string[]) => Buffer.from(`${entries.join('\0')}\0`)
       assert.equal(parseJobId(environ([...before, `ATELIER_JOB_ID=${id}`, ...after])), id)
       assert.equal(parseJobId(environ([...before, ...after])), undefined)
     }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), fc.nat(), fc.stringMatching(/^[a-z:]*$/), (size, resident, name) => {
       const status = `Name:\t${name}\nVmPeak:\t9 kB\nVmSize:\t${size} kB\nVmRSS:\t  ${resident} kB\n`
       const bytes = { virtualBytes: size * 1024, residentBytes: resident * 1024 }
@@ -271,14 +271,14 @@ t.test("a job's id is read from any environment, and memory from any status", as
 t.test('reads any valid line of passwd, and returns no invalid IDs for other text', async () => {
   const field = fc.stringMatching(/^[^:\s][^:\n\r]*$/).map((each) => each.trimEnd())
   const id = fc.nat({ max: 2 ** 32 - 1 })
-  fc.assert(
+  await fc.assert(
     fc.property(field, id, id, field, field, (name, uid, gid, home, shell) => {
       const line = `${name}:x:${uid}:${gid}:a comment:${home}:${shell}\n`
       assert.deepEqual(parsePasswd(line), { name, uid, gid, home, shell })
     }),
   )
   const junk = fc.string({ unit: fc.constantFrom(...':x1-.e\n '.split('')), maxLength: 30 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(junk, fc.string({ unit: 'binary' })), (line) => {
       const account = parsePasswd(line)
       if (account === undefined) return
@@ -291,7 +291,7 @@ t.test('reads any valid line of passwd, and returns no invalid IDs for other tex
 
 t.test('a tail contains as much output as fits into its size', async () => {
   const bytes = fc.nat({ max: 1000 })
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, bytes, bytes, (out, err, most) => {
       const share = shareTail({ stdout: out, stderr: err }, most)
       assert.ok(
@@ -304,7 +304,7 @@ t.test('a tail contains as much output as fits into its size', async () => {
 
 t.test('every variable is passed to the job unchanged, or the job is refused', async () => {
   const name = fc.oneof(fc.stringMatching(/^\w*$/), fc.constant('ATELIER_ENV_0'), fc.string())
-  fc.assert(
+  await fc.assert(
     fc.property(fc.dictionary(name, fc.string({ unit: 'binary' })), (environment) => {
       const command = { exe: 'x', args: [], environment }
       const place = { directory: '/d', account: alice, become: true, login, workingDirectory: '/' }

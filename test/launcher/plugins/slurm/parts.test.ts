@@ -49,7 +49,7 @@ t.test(
       text.filter((each) => !each.includes('\0')),
       { minLength: 1, maxLength: 5 },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (values) => {
         const script = `printf '%s\\0' ${values.map(quoteForBatch).join(' ')}`
         const output = execFileSync('bash', { input: script, env: {} }).toString()

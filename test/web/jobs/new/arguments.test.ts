@@ -22,7 +22,7 @@ t.test('reports an unclosed quote', async (t) => {
 })
 
 t.test('parses any arguments back from their text', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.string({ unit: 'binary' })), (args) => {
       assert.deepEqual(parseArguments(argumentsText(args)), { args, problem: null })
     }),
