@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process'
-import { copyFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { unpack } from './npm-package.js'
 
@@ -35,6 +35,6 @@ function addLibatomic(node) {
       'Building the package needs patchelf and libatomic. On Debian: sudo apt-get install patchelf libatomic1',
     )
   }
-  copyFileSync(library, join(dirname(node), 'libatomic.so.1'))
+  writeFileSync(join(dirname(node), 'libatomic.so.1'), readFileSync(library))
   execFileSync('patchelf', ['--set-rpath', '$ORIGIN', node])
 }
