@@ -1,5 +1,6 @@
 import { constants, lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { tryOr } from '../fallbacks.ts'
+import { printableName } from './process-name.ts'
 
 /**
  * Returns the paths, in latin1, that programs on this machine have open for writing. Without root, it sees only the
@@ -23,9 +24,9 @@ export function programWorkingIn(isWanted: (folder: string) => boolean): string 
   const pid = pids().find((each) =>
     tryOr(() => isWanted(readlinkSync(`/proc/${each}/cwd`, 'latin1')), false),
   )
-  return (
-    pid && `${tryOr(() => readFileSync(`/proc/${pid}/comm`, 'latin1').trim(), '')} (process ${pid})`
-  )
+  if (pid === undefined) return undefined
+  const name = tryOr(() => readFileSync(`/proc/${pid}/comm`, 'latin1').trim(), '')
+  return `${printableName(name)} (process ${pid})`
 }
 
 function pids(): readonly string[] {

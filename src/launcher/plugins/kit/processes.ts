@@ -16,6 +16,7 @@ import { sendSignal } from '../../../system/send-signal.ts'
 import { readGone, readLocked } from './process-files.ts'
 import type { ProcessFacts } from './program-title.ts'
 import { env as ownEnvironment } from 'node:process'
+import { printableName } from '../../../system/linux/process-name.ts'
 
 /** The clock ticks per second (USER_HZ), which are always 100 for user space on Linux. */
 const TICKS_PER_SECOND = 100
@@ -144,12 +145,6 @@ export function* readDescriptors(pid: number): Generator<string | undefined> {
 function readName(pid: number): string {
   const name = readGone(() => readFileSync(`/proc/${pid}/comm`, 'latin1')) ?? ''
   return printableName(name.replace(/\n$/, ''))
-}
-
-/** Returns the name of a process with question marks for characters other than printable ASCII. */
-export function printableName(name: string): string {
-  // Node names its process after its first thread. Version 24, which VS Code uses, leaves out the prefix.
-  return /^(node-)?MainThread$/.test(name) ? 'node' : name.replace(/[^\x20-\x7e]/g, '?')
 }
 
 /** Returns what a process runs, and where. The values are empty if it has exited. */

@@ -2,7 +2,7 @@ import type { ProcStat } from '../../../system/proc-stat.ts'
 import { type JobUsage, MAX_WORKING_PROGRAMS } from '../../service/job.ts'
 import type { BackgroundPrograms } from './background-programs.ts'
 import { hasCountdown, waitForKeyboard } from './keyboard-wait.ts'
-import { printableName } from './processes.ts'
+import { printableName } from '../../../system/linux/process-name.ts'
 
 /**
  * Programs that only wait for input or for another program: shells, editors, pagers, terminal multiplexers and the

@@ -5,6 +5,7 @@ import { execa } from 'execa'
 import type { Config } from '../../../config.ts'
 import { systemCode } from '../../../errors.ts'
 import { failed, ok, skipped, type Check } from '../check.ts'
+import { printableName } from '../../../system/linux/process-name.ts'
 
 interface Port {
   readonly key: string
@@ -38,7 +39,9 @@ export const ports: Check = {
       // systemd passes the port to the node when the node starts.
       if (holder?.name === 'systemd') continue
       const who =
-        holder === undefined ? 'another program' : `${holder.name} (process ${holder.pid})`
+        holder === undefined
+          ? 'another program'
+          : `${printableName(holder.name)} (process ${holder.pid})`
       return failed(
         `${port.protocol.toUpperCase()} port ${port.port} is already used by ${who}.`,
         `Stop that program, or set ${key} to another port.`,
