@@ -353,6 +353,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     for (const [other, request] of Object.entries(elsewhere)) {
       const status =
         {
+          addUser: 400,
           awaitSignIn: 410,
           beginConnection: 403,
           finishConnection: 400,
