@@ -292,7 +292,7 @@ t.test('a login that hangs times out, and the job fails with the reason', async 
   const ofPam = await until(() => {
     const all = listProcesses()
     const program = all.find(
-      (each) => each.session === started.record.pid && each.command === 'node',
+      (each) => each.session === started.record.pid && each.command === 'node-MainThread',
     )
     return all.find((each) => each.parent === program?.pid && each.command === 'sleep')
   })
@@ -316,7 +316,7 @@ t.test(
     // The first message comes from the trial run of the login.
     await until(() => /took longer.*\n\n.*took longer/.test(readFileSync(trouble, 'utf8')))
     const program = listProcesses().find(
-      ({ session, command }) => session === started.record.pid && command === 'node',
+      ({ session, command }) => session === started.record.pid && command === 'node-MainThread',
     )
     // The system sends this signal when the timeout expires.
     process.kill(program?.pid ?? 0, 'SIGALRM')
