@@ -17,7 +17,6 @@ import { adjustCodeServer, dropDependencies, dropUnused } from './vscode-package
 const CODE_SERVER = '4.139.1'
 const NODE = '24'
 
-/** Uses the exact versions that code-server was released with (npm-shrinkwrap.json), because newer ones are incompatible. */
 const NPM_INSTALL = ['install', '--ignore-scripts', '--omit=dev']
 
 /**
@@ -45,8 +44,11 @@ export const vscodePlan: InstallPlan = {
         seconds: 10,
         async run() {
           await dropDependencies(vscode)
-          await runNpm(build, NPM_INSTALL, { cwd: vscode })
-          await runNpm(build, NPM_INSTALL, { cwd: join(vscode, 'extensions') })
+          for (const cwd of [vscode, join(vscode, 'extensions')]) {
+            // Has the exact versions of the release, because newer ones are incompatible. npm 12 reads only the new name.
+            await rename(join(cwd, 'npm-shrinkwrap.json'), join(cwd, 'package-lock.json'))
+            await runNpm(build, NPM_INSTALL, { cwd })
+          }
         },
       },
       {
