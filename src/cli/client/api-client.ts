@@ -81,7 +81,7 @@ export class ApiClient {
       const all = AbortSignal.any([signal, silence.signal])
       const response = await this.#fetch('GET', path, { signal: all })
       if (!response.ok) throw this.#failure(response, await response.text())
-      for await (const event of serverEvents(response)) {
+      for await (const event of serverEvents(response, () => silence.begin(this.#silenceMs))) {
         // The caller may take any time, for example because its own output is blocked.
         silence.pause()
         yield event
@@ -234,6 +234,7 @@ class Deadline {
   }
 
   begin(ms: number): void {
+    this.pause()
     this.#timer = setTimeout(() => this.#abort.abort(this.#late(ms)), ms)
   }
 

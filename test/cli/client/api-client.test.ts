@@ -80,3 +80,15 @@ t.test('the error names a database that does not respond', async (t) => {
   })
   t.equal(await databaseInTime(Promise.resolve('token')), 'token')
 })
+
+t.test('a quiet stream lasts while the server keeps it alive', async (t) => {
+  const answer = (response: ServerResponse) => {
+    response.write('data: 1\n\n')
+    const keepAlive = setInterval(() => response.write(':\n\n'), 100)
+    response.once('close', () => clearInterval(keepAlive))
+    setTimeout(() => response.end('data: 2\n\n'), 3500)
+  }
+  const client = await clientOf(t, answer, { ...ANSWERS, silenceMs: 3000 })
+  const events = await Array.fromAsync(client.events('/events', new AbortController().signal))
+  t.equal(events.length, 2)
+})
