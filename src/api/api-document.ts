@@ -87,7 +87,8 @@ function describe(operation: AddedOperation, schemas: JsonSchemas): JsonSchema {
   const byRole = operation.right
     ? ` Roles with the right \`${operation.right}\` can use it on their users.`
     : ''
-  const other = operation.fromSessions ? ', or the token of a session' : ''
+  const owner = operation.fromSessions ? 'session' : operation.fromJobs && 'job'
+  const other = owner ? `, or the token of a ${owner}` : ''
   const needs =
     scope === null ? 'No sign-in required.' : `Requires the scope \`${scope}\`${other}.${byRole}`
   const parameters = [

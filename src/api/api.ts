@@ -149,9 +149,14 @@ export class Api {
   }
 }
 
-function allowed(scope: Scope, { right, fromSessions }: RequestShape): Middleware<SignedIn> {
+function allowed(
+  scope: Scope,
+  { right, fromSessions, fromJobs }: RequestShape,
+): Middleware<SignedIn> {
   return async (ctx, next) => {
-    if (!fromSessions || ctx.state.session === null) requireScope(ctx.state.scopes, scope)
+    const { session, job, scopes } = ctx.state
+    const isExempt = (fromSessions && session !== null) || (fromJobs && job !== undefined)
+    if (!isExempt) requireScope(scopes, scope)
     ctx.state.right = right
     await next()
   }

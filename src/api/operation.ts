@@ -57,6 +57,8 @@ export interface RequestShape {
   readonly ownPagesOnly?: true
   /** True if the token of a session may use it, although that token lacks the scope. */
   readonly fromSessions?: true
+  /** True if the token of a job may use it, which otherwise only reads. */
+  readonly fromJobs?: true
   /**
    * The right with which a role may do what administrators do here. A `user` in the path is checked before the handler
    * runs. The handler must limit everything else with the functions of `others.ts`.

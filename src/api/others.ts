@@ -1,3 +1,4 @@
+import { requireScope } from '../auth/api-token.ts'
 import type { Middleware } from 'koa'
 import type { Reach, Roles } from '../auth/roles/roles.ts'
 import { AtelierError } from '../errors.ts'
@@ -66,10 +67,7 @@ export function requireAdministrator(caller: Caller): void {
 }
 
 function refuse({ scopes, roles, right }: Caller): never {
-  if (!scopes.includes('admin')) {
-    const message = 'This requires the scope "admin", which your API token does not have.'
-    throw new AtelierError('FORBIDDEN_SCOPE', message)
-  }
+  requireScope(scopes, 'admin')
   const lacking = right && roles?.names.length ? `Your role lacks the right "${right}".` : undefined
   throw new AtelierError('ADMINISTRATORS_ONLY', lacking)
 }

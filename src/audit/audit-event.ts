@@ -116,17 +116,19 @@ export interface AuditEvent {
   readonly details?: Readonly<Record<string, Detail | undefined>>
 }
 
-/** The actor of a change, with address and means. Entries have `means`, `byToken` and `bySession` in their details. */
+/** The actor of a change, with address and means. Entries have `means`, `byToken`, `bySession` and `byJob` in their details. */
 export interface Origin {
   readonly actor: string
   /** The IP address of the client; missing for a schedule. */
   readonly address?: string
-  /** `browser` is a sign-in cookie, `token` an API token, and `session` the token in a session's environment. */
-  readonly means: 'browser' | 'token' | 'session' | 'schedule'
+  /** `browser` is a sign-in cookie, `token` an API token, and `session` or `job` the token in the environment of one. */
+  readonly means: 'browser' | 'token' | 'session' | 'job' | 'schedule'
   /** The id of the API token. */
   readonly byToken?: string
   /** The id of the session whose token was used. */
   readonly bySession?: string
+  /** The id of the job whose token was used. */
+  readonly byJob?: string
   /** For the stores, which repeat the check. It is not part of entries. */
   readonly access?: AccessCheck | undefined
 }

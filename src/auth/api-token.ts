@@ -25,8 +25,12 @@ export const SCOPE_HELP = SCOPES.map((scope) => `${scope}: ${MEANINGS[scope]}.`)
 /** Throws FORBIDDEN_SCOPE unless a request with these scopes has the needed one. */
 export function requireScope(scopes: readonly Scope[], needed: Scope): void {
   if (scopes.includes(needed)) return
-  const message = `This requires the scope "${needed}", which your API token does not have.`
-  throw new AtelierError('FORBIDDEN_SCOPE', message)
+  throw missingScope(needed)
+}
+
+export function missingScope(scope: Scope): AtelierError {
+  const message = `This requires the scope "${scope}", which your API token does not have. Create a token with that scope in your browser, on the page "API tokens". In a session, put it into ATELIER_TOKEN.`
+  return new AtelierError('FORBIDDEN_SCOPE', message)
 }
 
 /** An API token without the token itself. */

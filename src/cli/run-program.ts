@@ -16,6 +16,8 @@ export function withCommands(
 ): Command {
   for (const command of commands) program.addCommand(command)
   const throughContext = (command: Command) => {
+    // Otherwise `atelier` would take --version from the arguments of a script.
+    if (command.commands.length > 0) command.enablePositionalOptions()
     command.configureOutput({
       writeOut: (text) => context.stdout.write(text),
       writeErr: (text) => context.stderr.write(text),
@@ -73,6 +75,11 @@ function dashesHint(command: Command, message: string): string | undefined {
   const last = command.registeredArguments.at(-1)?.name() ?? ''
   if (flag === undefined || !['arguments', 'command'].includes(last)) return undefined
   return `${message}. If it is for your program, put -- before the program's arguments: -- ${flag}`
+}
+
+/** Returns the words after the name of a command, as they were typed. */
+export function wordsOf(command: Command): readonly string[] {
+  return command.parent?.args.slice(1) ?? []
 }
 
 /** Returns the words that call a command, such as `atelier session list`. */

@@ -437,6 +437,7 @@ CREATE TABLE atelier.jobs (
   image_digest text,
   is_peak_exact boolean,
   results jsonb,
+  is_stopped_by_owner boolean,
   PRIMARY KEY (id),
   CHECK (desired = ANY (ARRAY['running'::text, 'stopped'::text, 'killed'::text])),
   CHECK (kind = ANY (ARRAY['r'::text, 'python'::text, 'shell'::text, 'notebook'::text, 'report'::text, 'command'::text])),

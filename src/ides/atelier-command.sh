@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# The command `atelier` in sessions, and in the jobs that sbatch submits there. $1 is Node and $2 Atelier's program.
+# The command `atelier` in sessions and jobs, and in the jobs that sbatch submits there. $1 is Node and $2 Atelier's program.
 if [ ! -x "$1" ] || [ ! -r "$2" ]; then
   echo "atelier: Your account cannot run this program. An administrator must give all accounts read access to $2 and execute access to $1." >&2
   exit 1

@@ -15,6 +15,7 @@ set -eu
 . "$ATELIER_RUNTIME/environments/lent-quarto.sh"
 . "$ATELIER_RUNTIME/environments/lasting-commands.sh"
 . "$ATELIER_RUNTIME/ides/ssh/offer-ssh.sh"
+. "$ATELIER_RUNTIME/ides/add-atelier-command.sh"
 . "$ATELIER_RUNTIME/ides/team-links.sh"
 . "$ATELIER_RUNTIME/launcher/plugins/kit/start/hidden-path.sh"
 
@@ -98,23 +99,6 @@ enter_session_environment() {
   fi
 }
 
-# Makes `atelier` a command in the session.
-add_atelier_command() {
-  if [ -z "$GIVEN_MAIN" ]; then return 0; fi
-  if [ ! -d "$ATELIER_DIRECTORY/bin" ]; then mkdir -p -- "$ATELIER_DIRECTORY/bin"; fi
-  {
-    printf '#!/bin/sh\nset -- %s %s "$@"\n' "$(quoted "$GIVEN_NODE")" "$(quoted "$GIVEN_MAIN")"
-    cat "$ATELIER_RUNTIME/ides/atelier-command.sh"
-  } >"$ATELIER_DIRECTORY/bin/atelier"
-  chmod 700 "$ATELIER_DIRECTORY/bin/atelier"
-  case ":${PATH:-}:" in
-    *":$ATELIER_DIRECTORY/bin:"*) ;;
-    *) PATH="$ATELIER_DIRECTORY/bin:${PATH:-/usr/local/bin:/usr/bin:/bin}" ;;
-  esac
-  case ":$ATELIER_PATH" in *":$ATELIER_DIRECTORY/bin:"*) ;; *) ATELIER_PATH=$ATELIER_DIRECTORY/bin:$ATELIER_PATH ;; esac
-  export PATH
-}
-
 # Makes Git refuse the repositories of colleagues who have the same user id.
 add_git_command() {
   if [ -z "${ATELIER_SHARED_UID:-}" ] || [ -z "$GIVEN_MAIN" ] || ! program=$(command -v git); then return 0; fi
@@ -128,6 +112,9 @@ add_git_command() {
 # Adds the last commands of the session. Nothing may write to their folder afterwards.
 finish_commands() {
   add_atelier_command
+  if [ -n "$GIVEN_MAIN" ]; then
+    case ":$ATELIER_PATH" in *":$ATELIER_DIRECTORY/bin:"*) ;; *) ATELIER_PATH=$ATELIER_DIRECTORY/bin:$ATELIER_PATH ;; esac
+  fi
   add_git_command
   use_lasting_commands
 }

@@ -1,3 +1,9 @@
+import { JOB_STATES } from './workbench-job.ts'
+
+export const JOB_OUTCOMES = [...JOB_STATES, 'Stopped'] as const
+
+export type JobOutcome = (typeof JOB_OUTCOMES)[number]
+
 /**
  * Returns the state of a job in the word that people read. For Launcher clusters and the API, a job is Finished if its
  * command has an exit code, whatever the code is. `JOB_END_STATE` is the same rule in SQL.

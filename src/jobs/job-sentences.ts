@@ -42,6 +42,10 @@ export function gpuSentence(wanted: number): string {
 export const FORGOTTEN =
   'The Launcher no longer knows this job. It may have ended; the result is unknown.'
 
+/** The warning of a job whose end is recorded before its whole output. */
+export const INCOMPLETE_OUTPUT =
+  'Its output was not completely stored when the job ended, so the end of it may be missing.'
+
 /** The reason of a job that may or may not have started. */
 export const NOT_KNOWN =
   'The Launcher does not know this job. The job was submitted too long ago to be submitted again, because it may already have run.'

@@ -1,3 +1,4 @@
+import type { JobOutcome } from './job-outcome.ts'
 import type { Origin } from '../audit/audit-event.ts'
 import type { Idempotency, TakenShare } from '../sessions/session-store.ts'
 import type { JobCopy } from './take-back/job-copy.ts'
@@ -7,6 +8,7 @@ export type JobChanges = Partial<
   Pick<
     WorkbenchJob,
     | 'desired'
+    | 'isStoppedByOwner'
     | 'state'
     | 'reason'
     | 'warnings'
@@ -55,7 +57,9 @@ export interface JobListQuery {
   /** The ids of jobs that count as those of `users`. */
   readonly kept?: readonly string[] | undefined
   readonly states?: readonly JobState[] | undefined
-  /** True for jobs that failed or ended with an error, false for all others. */
+  /** Filter by the words of `jobOutcome`. */
+  readonly outcomes?: readonly JobOutcome[] | undefined
+  /** True for jobs that have ended without success and that their owner has not stopped, false for all others. */
   readonly failed?: boolean | undefined
   readonly cluster?: string | undefined
   readonly node?: string | undefined

@@ -54,6 +54,8 @@ interface JobsDeps {
   /** Throws BAD_REQUEST if the cluster would not send what a request asks for. */
   readonly checkNotify: (user: string, request: JobRequest) => Promise<void>
   readonly scripts: SubmittedScripts
+  /** Throws BAD_REQUEST or VERSION_UNUSABLE if the job would fail before its code runs. */
+  readonly requireRunnable: (user: string, request: JobRequest) => Promise<void>
   readonly gate: Pick<TakeBackGate, 'wait'>
   readonly reconcile: () => void
 }
@@ -112,10 +114,24 @@ export class Jobs {
     const { request, granted, maxUnfinished } = await this.#grant(user, wish)
     // The runs of a schedule continue if the site later changes its mail.
     if (schedule === null) await this.#deps.checkNotify(user, request)
-    const ofScript = await this.#deps.scripts.take(request, by, wish.text)
+    // The run of a schedule has the programs that the schedule keeps, so only its job can check them.
+    const checking = by === 'user' && schedule === null && this.#deps.requireRunnable(user, request)
+    // Both start a program of the user. An error about the file itself comes first.
+    const [taken, checked] = await Promise.allSettled([
+      this.#deps.scripts.take(request, by, wish.text),
+      Promise.resolve(checking),
+    ])
+    if (taken.status === 'rejected') throw taken.reason
+    if (checked.status === 'rejected') throw checked.reason
+    const ofScript = taken.value
     const job = { ...request, ...granted, ...ofScript, id: newId(), session, schedule, tick }
     const imageDigest = await this.#deps.images.choose({ ...job, imageDigest: wish.imageDigest })
     return { job: { ...job, ...(imageDigest && { imageDigest }), origin }, maxUnfinished }
+  }
+
+  /** Refuses the result of `prepare` if it would fail before its code runs. Throws BAD_REQUEST or VERSION_UNUSABLE. */
+  async requireRunnable(job: Omit<NewJob, 'node'>): Promise<void> {
+    await this.#deps.requireRunnable(job.user, job)
   }
 
   /** Returns what the `#SBATCH` lines of a request's script would do; undefined if it has none. Throws like `prepare`. */
@@ -228,10 +244,14 @@ function stopChanges(job: WorkbenchJob, force: boolean, by: Stopper): JobChanges
   if (isFinalJob(state)) return undefined
   const wanted = force || desired === 'killed' ? 'killed' : 'stopped'
   const endedAt = new Date()
+  const stop = {
+    desired: wanted,
+    ...(by === 'owner' && desired === 'running' && { isStoppedByOwner: true as const }),
+  } as const
   if (state === 'Lost') {
-    return { desired: wanted, state: 'Killed', reason: stoppedWhileLost(by), endedAt }
+    return { ...stop, state: 'Killed', reason: stoppedWhileLost(by), endedAt }
   }
   const reason = stoppedBy(by, 'Stopped')
-  if (submittedAt === null) return { desired: wanted, state: 'Canceled', reason, endedAt }
-  return wanted === desired ? undefined : { desired: wanted, reason }
+  if (submittedAt === null) return { ...stop, state: 'Canceled', reason, endedAt }
+  return wanted === desired ? undefined : { ...stop, reason }
 }

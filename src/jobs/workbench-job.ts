@@ -121,6 +121,8 @@ export interface WorkbenchJob extends JobRequest {
   /** Increases by one with every change of the row; hints contain it. */
   readonly version: number
   readonly desired: JobDesire
+  /** Set if its owner was the first to stop it. */
+  readonly isStoppedByOwner?: true
   readonly state: JobState
   /**
    * Why it is in this state, for example why it waits, as a sentence for its owner; null if there

@@ -51,7 +51,7 @@ function emptyApi(
 ): Api {
   const { apiTokens, audit } = subjects
   const { sessions, sessionTokens } = subjects.sessionSubject
-  const { workbenchJobs } = subjects.jobSubject
+  const { workbenchJobs, jobTokens } = subjects.jobSubject
   const { signIns, pageKeys, accounts, roles, terms, wrongSecrets } = subjects.signIn
   const { apiForwarder, clients } = subjects.peerSubject
   const { clientOf, isSecure, isFromPeer } = clients
@@ -61,6 +61,7 @@ function emptyApi(
     signIns,
     apiTokens,
     sessionTokens,
+    jobTokens,
     pageKeys,
     accounts,
     isSecure,

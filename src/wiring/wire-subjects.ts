@@ -144,6 +144,8 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
     usage,
     peers,
     variablesOf,
+    accounts,
+    address,
     reconcilers: [sessionSubject.reconciler, ...external.reconcilers],
     hint,
     stopping,

@@ -24,6 +24,7 @@ const PRINTS_NO_ANSWER = [
   'atelier credential documents',
   // Prints the output of a job.
   'atelier job logs',
+  'atelier session logs',
 ]
 
 t.test('the help of every command has a description and valid examples', async (t) => {

@@ -6,7 +6,9 @@ const python = { language: 'python', version: '3.12.1', path: '/a/python3' } as 
 
 t.test('warns of another version of R and of another environment of Python', async (t) => {
   const warnings = (...ofSession: Parameters<typeof programNotes>[1]) =>
-    programNotes([r, python], ofSession).filter((note) => note.startsWith('Warning'))
+    programNotes({ items: [r, python], project: { hasR: false } }, ofSession).filter((note) =>
+      note.startsWith('Warning'),
+    )
   t.strictSame(warnings({ ...r, path: '/b/R' }, python), [])
   t.match(warnings({ ...r, version: '4.2.2' }).join(), /runs R 4\.2\.2 .* --r /)
   t.match(warnings({ ...python, path: '/b/python3' }).join(), /\(\/b\/python3\).* --python /)

@@ -165,7 +165,7 @@ t.test(
     write(folder, 'renv/activate.R', `.libPaths("${library}")\n`)
     t.match(
       await runJob(t, 'r', home, write(folder, 'scripts/a.R', show)),
-      `${library} \natelier: Warning: This job starts R in`,
+      new RegExp(`^${library} \\n$`),
     )
     const text = notebook(show, { kernelspec: { name: 'ir', language: 'R', display_name: 'R' } })
     t.equal(
@@ -201,7 +201,7 @@ t.test('a job activates a conda environment in place of that of the login shell'
   write(base, 'etc/conda/deactivate.d/a.sh', 'unset OF_BASE')
   write(pixi, 'conda-meta/state', JSON.stringify({ env_vars: { CHOSEN: `it's\n$x` } }))
   write(pixi, 'etc/conda/activate.d/a.sh', '[[ -z $UNSET ]] && export FIRST=${CONDA_PREFIX: -7}')
-  write(pixi, 'etc/conda/activate.d/b.sh', 'export LAST=yes; exit 1')
+  write(pixi, 'etc/conda/activate.d/b.sh', 'export LAST=yes; return 1')
   const job = write(home, 'a.sh', 'echo "${OF_BASE-gone} $CHOSEN $FIRST $LAST $CONDA_PREFIX"')
   const environment = { CONDA_PREFIX: base, OF_BASE: 'stays' }
   const printed = await runJob(t, 'shell', home, job, { environment })

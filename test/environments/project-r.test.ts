@@ -136,10 +136,10 @@ t.test('renv.lock finds a module by the version in its name', async (t) => {
   t.strictSame([job('cluster'), session('cluster')], Array(2).fill('R version 8.3.0 R/8.3.0-gfbf'))
 })
 
-t.test('a job says that the R of renv.lock is missing', async (t) => {
+t.test('a job that allows it says that the R of renv.lock is missing', async (t) => {
   const file = lock('ancient', '7.9.0')
   t.equal(
-    job('ancient'),
+    job('ancient', {}, { ATELIER_ALLOW_FALLBACK: 'yes' }),
     `atelier: Warning: ${file} names R 7.9, which this server does not have.\nR version 8.0.0`,
   )
 })

@@ -109,9 +109,8 @@ t.test("a project cannot name another account's environment", needs('accounts'),
   const { folder } = makeProject('shared')
   put(`${folder}/.pdm-python`, `${makeEnvironment(`${home}/foreign`)}/bin/python`)
   chownSync(`${home}/foreign`, 0, 0)
-  const [used, warning] = (await environmentOf(folder)).split('atelier: Warning: ')
-  t.equal(used, personal)
-  t.match(warning, /foreign is not used/)
+  t.match(await environmentOf(folder), /^atelier: The environment .*foreign is not used/)
+  t.match(await environmentOf(folder, { ATELIER_ALLOW_FALLBACK: 'yes' }), personal)
 })
 
 t.test('VIRTUAL_ENV names only an environment that the user has activated', async (t) => {

@@ -27,7 +27,8 @@ function makeProject(folder: string, mode = 0o755): string {
   return folder
 }
 
-const jobIn = (folder: string) => runJob(t, 'shell', home, `${folder}/a.sh`)
+const jobIn = (folder: string) =>
+  runJob(t, 'shell', home, `${folder}/a.sh`, { environment: { ATELIER_ALLOW_FALLBACK: 'yes' } })
 const FIND = programText(
   new URL('../../src/environments/python/find-environment.sh', import.meta.url),
 )

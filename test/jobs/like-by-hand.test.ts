@@ -176,8 +176,8 @@ t.test('a job without a stored text fails if its file or a link to it has change
   for (const start of [linked, direct])
     t.match(await start(), { exitCode: 126, stdout: /^$/, stderr: /has no copy/ })
   t.match(await scheduled(), {
-    stdout: /^new$/,
-    stderr: /^atelier: Warning: .* runs the changed file/,
+    exitCode: 126,
+    stderr: /has changed while this job of a schedule waited/,
   })
 })
 
@@ -191,18 +191,14 @@ t.test('a cluster with an older file at that path runs the submitted text', asyn
   t.equal((await start()).stdout, 'submitted')
 })
 
-t.test('an R job below its project says which startup files it reads', needs('r'), async (t) => {
+t.test('ATELIER_R_START names the folder of the startup files', needs('r'), async (t) => {
   const project = twinProject(t, {
-    'study.Rproj': '',
     '.Rprofile': 'source("options.R")\n',
     '.Renviron': 'DATA=2\n',
     'options.R': 'options(mine = 1)\n',
     'scripts/a.R': 'cat(getOption("mine", 0), Sys.getenv("DATA", "0"), basename(getwd()))\n',
   })
-  t.match(await project.asJob('scripts/a.R'), {
-    stdout: /^0 0 scripts$/,
-    stderr: /starts R in .*scripts, without the \.Rprofile .* working directory .*my study\.$/,
-  })
+  t.equal((await project.asJob('scripts/a.R')).stdout, '0 0 scripts')
   const environment = { ATELIER_R_START: project.path('.') }
   t.strictSame(await project.asJob('scripts/a.R', { environment }), {
     stdout: '1 2 scripts',

@@ -46,7 +46,7 @@ t.test('a Python job follows a first line that names an environment', async (t) 
   t.equal(plain.stdout, named)
   t.strictSame(await project.asJob('a.py'), plain)
   t.strictSame(await project.asJob('a.py', await scheduled(project, project.path('a.py'))), plain)
-  t.strictSame(await preview(project, 'a.py'), { items: [], warnings: [] })
+  t.strictSame(await preview(project, 'a.py'), { items: [], warnings: [], refusals: [] })
 
   const python = { program: '/usr/bin/python3', source: 'opt', label: 'Mine' } as LanguageVersion
   t.equal((await (await project.submit('a.py', {}, { python }))()).stdout, '/usr', 'a choice wins')
@@ -87,8 +87,6 @@ import sys; print("/.cache/uv/" in sys.prefix, sys.argv[1:])
   project.write({ 'a.py': '' })
   t.match(await start(), { stdout: "True ['-q']", exitCode: 0 })
   t.strictSame(project.copies(), [])
-  project.write({ 'a.py': script.replace(/.*\n/, '') })
-  t.match(warningOf(await project.asJob('a.py')), /^Python ignores the packages/)
 })
 
 t.test(
@@ -103,8 +101,10 @@ t.test(
     await project.byHand(['sh', '-c', `cp a.py ${team}; chown -hR nobody ${team}/.venv`])
     const run = await scheduled(project, `${team}/a.py`)
     const untrusted = await project.asJob('a.py', run)
-    t.match(untrusted.stdout, PERSONAL)
-    t.match(warningOf(untrusted), /is not used, because other accounts can change it/)
+    t.match(untrusted, {
+      exitCode: 126,
+      stderr: /is not used, because other accounts can change it/,
+    })
     project.write({ '../.config/atelier/trusted-folders': `${team}\n` })
     t.strictSame(await project.asJob('a.py', run), {
       stdout: `${team}/.venv`,
@@ -126,7 +126,7 @@ t.test(
   },
 )
 
-t.test('a job warns if it does not use the environment of its folder', async (t) => {
+t.test('a schedule warns if it does not use the environment of its folder', async (t) => {
   const project = twinProject(t, { 'a.py': PREFIX })
   const run = await scheduled(project, project.path('a.py'))
   t.equal((await project.asJob('a.py', run)).stderr, '')
@@ -135,12 +135,13 @@ t.test('a job warns if it does not use the environment of its folder', async (t)
   t.match(kept.stdout, PERSONAL)
   t.match(warningOf(kept), /^This schedule keeps .* would use .*my study\/\.venv\. To switch/)
   renameSync(project.path('.venv/bin'), project.path('.venv/Scripts'))
-  const broken = warningOf(await project.asJob('a.py'))
-  t.match(broken, /\.venv is not used, because it has no Python/)
-  t.strictSame((await preview(project, 'a.py')).warnings, [broken])
+  const broken = await project.asJob('a.py', run)
+  t.match(broken, { exitCode: 0, stdout: PERSONAL })
+  t.match(warningOf(broken), /\.venv is not used, because it has no Python/)
+  t.strictSame((await preview(project, 'a.py')).warnings, [warningOf(broken)])
 })
 
-t.test('a notebook whose kernel is missing warns, unless its job names one', async (t) => {
+t.test('a notebook whose kernel is missing runs with the kernel that its job names', async (t) => {
   const kernelspec = { name: 'thesis', display_name: 'Thesis', language: 'python' }
   const project = twinProject(t, {
     'a.ipynb': notebook('import os; print(os.getenv("KERNEL"), os.listdir())', { kernelspec }),
@@ -162,10 +163,6 @@ t.test('a notebook whose kernel is missing warns, unless its job names one', asy
     [chosen.stdout, warningOf(chosen)],
     ["other ['a.ipynb']", ''],
     'no socket is in the folder',
-  )
-  t.match(
-    warningOf(await project.asJob('a.ipynb')),
-    /kernel thesis is not available, so this job uses python3/,
   )
   t.match(await project.asJob('a.ipynb', { kernel: 'ohter' }), {
     exitCode: 127,

@@ -30,11 +30,10 @@ t.test('a value gets the type of its default', async (t) => {
   t.match(convert(t, 'n=0,5'), { status: 126, stderr: /n must be a number/ })
 })
 
-t.test('an unknown name and lost zeros are warnings', async (t) => {
-  const { status, stderr } = convert(t, 'other=1', 'free=007')
-  t.equal(status, 0)
-  t.match(
-    warningsIn(stderr).join('\n'),
-    /no parameter other\. It has: zip, n, draft, free, code, rate\n.*free loses its leading zeros/,
-  )
+t.test('an unknown name is refused, and lost zeros are a warning', async (t) => {
+  t.match(convert(t, 'other=1'), {
+    status: 126,
+    stderr: /no parameter other\. It has: zip, n, draft, free, code, rate .*--allow-fallback/,
+  })
+  t.match(warningsIn(convert(t, 'free=007').stderr).join(), /free loses its leading zeros/)
 })

@@ -6,7 +6,7 @@ import { jobRequest } from '../../src/jobs/requests/job-request.ts'
 import { withMovedPaths } from '../../src/jobs/schedules/moved-paths.ts'
 import { HARMLESS_SCRIPT, OUTSIDE_SCRIPT } from '../../src/system/formats/outside-scripts.ts'
 import { programText, withValues } from '../../src/system/program-text.ts'
-import { parameterProblem } from '../../src/web/jobs/new/parameter-problem.ts'
+import { parameterProblem } from '../../src/jobs/requests/parameter-problem.ts'
 import { parameterNotebook } from '../fixtures/jobs/parameter-notebook.ts'
 import { type Files, twinProject } from '../fixtures/jobs/twin-project.ts'
 

@@ -23,9 +23,10 @@ export function recordRequest(deps: AuditedDeps, ctx: Context, event: AuditEvent
 }
 
 function originOf({ clientOf }: AuditedDeps, ctx: Context): Omit<Origin, 'access'> {
-  const { user, session, token, isByOperator } = ctx.state as SignedIn
+  const { user, session, job, token, isByOperator } = ctx.state as SignedIn
   const client = { actor: isByOperator ? OPERATOR : user, address: clientOf(ctx.req).address }
   if (session !== null) return { ...client, means: 'session', bySession: session }
+  if (job !== undefined) return { ...client, means: 'job', byJob: job }
   if (token?.id !== undefined) return { ...client, means: 'token', byToken: token.id }
   return { ...client, means: 'browser' }
 }

@@ -131,6 +131,7 @@ export function jobJson(job: WorkbenchJob, extras: JobExtras): JobJson {
     tasks: _tasks,
     textDigest: _digest,
     followsFirstLine: _follows,
+    isStoppedByOwner: _byOwner,
     batch,
     ...reported
   } = job

@@ -5,8 +5,8 @@ import type { JobRequest } from '../../jobs/workbench-job.ts'
 import {
   type ExpectedPrograms,
   missingKernelSchema,
-  parametersSchema,
 } from '../../jobs/requests/expected-programs.ts'
+import { parametersSchema } from '../../jobs/requests/declared-parameters.ts'
 import type { Api } from '../api.ts'
 import type { JobHolderDeps } from '../middleware.ts'
 import { usedProgramResponse } from '../sessions/versions.ts'
@@ -30,6 +30,7 @@ const listJobPrograms = {
 
 const previewPrograms = {
   id: 'previewPrograms',
+  fromJobs: true,
   method: 'post',
   path: '/job-choices/programs',
   summary: 'List the Python and R that a job would run, without submitting it',
@@ -44,6 +45,14 @@ const previewPrograms = {
           .array(z.string())
           .optional()
           .describe('Which programs of its folder the job would not use.'),
+        refusals: z.array(z.string()).optional().describe('Why a submission would be refused.'),
+        project: z
+          .object({
+            python: z.string().optional().describe('The folder whose Python environment it gets.'),
+            hasR: z.boolean().describe('Whether a folder decides on its R.'),
+          })
+          .optional()
+          .describe('Set if a project around the job has programs of its own.'),
         missingKernel: missingKernelSchema
           .optional()
           .describe('Set if the server lacks the kernel that the notebook names.'),

@@ -29,6 +29,7 @@ const listJobTasks = {
 
 const stopJobTask = {
   id: 'stopJobTask',
+  fromJobs: true,
   right: 'stop',
   method: 'post',
   path: '/jobs/{id}/tasks/{index}/stop',

@@ -22,6 +22,7 @@ import { jobResponse, type JobExtras, jobJson } from './job-json.ts'
 import { requestedUsers, type Caller, isByRole, keptWork } from '../others.ts'
 import { stopJobFor } from '../stops.ts'
 import { jobFor } from './others-jobs.ts'
+import { JOB_OUTCOMES } from '../../jobs/job-outcome.ts'
 import { withoutOutput } from '../../jobs/job-sentences.ts'
 
 export interface JobDeps extends ClusterChoiceDeps {
@@ -45,10 +46,17 @@ const listJobs = {
   description: 'Administrators with the scope "admin" can list those of other users.',
   query: {
     state: queryList(JOB_STATES).optional().describe('Filter by state.'),
+    outcome: queryList(JOB_OUTCOMES)
+      .optional()
+      .describe(
+        'Filter by the state that pages show. There, a job with an exit code other than 0 is Failed or Stopped.',
+      ),
     failed: z
       .enum(['true', 'false'])
       .optional()
-      .describe('`true`: only jobs that failed or ended with an error; `false`: only others.'),
+      .describe(
+        '`true`: only jobs that have ended without success, and that their owner has not stopped; `false`: only others.',
+      ),
     user: word.optional().describe('For administrators: another user, or `*` for all users.'),
     cluster: word.optional().describe('Filter by Launcher cluster.'),
     node: word.optional().describe('Filter by node.'),
@@ -88,6 +96,7 @@ const refusals = [
 
 const submitJob = {
   id: 'submitJob',
+  fromJobs: true,
   method: 'post',
   path: '/jobs',
   summary: 'Submit a job',
@@ -112,6 +121,7 @@ const getJob = {
 
 const stopJob = {
   id: 'stopJob',
+  fromJobs: true,
   right: 'stop',
   method: 'post',
   path: '/jobs/{id}/stop',
@@ -130,6 +140,7 @@ const stopJob = {
 
 const runJobAgain = {
   id: 'runJobAgain',
+  fromJobs: true,
   method: 'post',
   path: '/jobs/{id}/run-again',
   summary: 'Run a job again as a new job',
@@ -172,6 +183,7 @@ export function jobRoutes(api: Api, deps: JobDeps): void {
   api.add('read', listJobs, async (request) => {
     const {
       state: states,
+      outcome: outcomes,
       failed,
       q: text,
       from,
@@ -187,6 +199,7 @@ export function jobRoutes(api: Api, deps: JobDeps): void {
       ...(await requestedUsers(request, user)),
       kept: user === '*' ? await keptWork(request) : undefined,
       states,
+      outcomes,
       failed: failed && failed === 'true',
       text,
       createdFrom: from,

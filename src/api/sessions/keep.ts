@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { missingScope } from '../../auth/api-token.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'
 import { dateOrNull, queryFlag } from '../request-fields.ts'
@@ -20,6 +21,8 @@ const keepSession = {
   method: 'put',
   path: '/sessions/{id}/keep',
   summary: 'Keep a session until a given time, regardless of its limits',
+  description: 'The token of a session can keep only that session.',
+  fromSessions: true,
   params: { id: z.string() },
   query: { onlyLonger: queryFlag('If the session is kept until a later time, leave that time.') },
   body: keepBody,
@@ -29,7 +32,8 @@ const keepSession = {
 
 /** `PUT /sessions/:id/keep`: keeps a session until a given time, regardless of its limits. */
 export function keepRoutes(api: Api, { sessions, extras }: KeepDeps): void {
-  api.add('sessions', keepSession, async ({ user, params, query, body }) => {
+  api.add('sessions', keepSession, async ({ user, session, params, query, body }) => {
+    if (session !== null && session !== params.id) throw missingScope('sessions')
     const onlyLonger = query.onlyLonger === 'true'
     const kept = await sessions.keepSession(user, params.id, body.until, { onlyLonger })
     return { status: 200, body: sessionJson(kept, extras) }

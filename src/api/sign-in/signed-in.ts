@@ -8,6 +8,7 @@ import type { PageKeys } from '../../auth/page-keys.ts'
 import type { SignIns } from '../../auth/sign-ins.ts'
 import type { AccountCache, Role } from '../../auth/account-access.ts'
 import { type Scope, SCOPES } from '../../auth/api-token.ts'
+import type { JobTokens } from '../../auth/job-tokens.ts'
 import { SESSION_SCOPES, type SessionTokens } from '../../auth/credentials.ts'
 import type { HeldRoles } from '../../auth/roles/roles.ts'
 import type { UserAccess } from '../../auth/users/user-access.ts'
@@ -41,6 +42,8 @@ export interface SignedIn {
    * clients.
    */
   session: string | null
+  /** The job that sent the request with the token in its environment. */
+  job?: string | undefined
   /** The owner of a genuine token, also if the owner has no access. `id` is that of an API token. */
   token?: { readonly user: string; readonly id: string | undefined }
   /** The access check that this request has passed. */
@@ -57,6 +60,7 @@ export interface SignedInDeps {
   readonly signIns: Pick<SignIns, 'visitor' | 'used' | 'follow' | 'renewal'>
   readonly apiTokens: Pick<ApiTokens, 'verify' | 'isRemembered' | 'follow'>
   readonly sessionTokens: Pick<SessionTokens, 'verify' | 'follow'>
+  readonly jobTokens: Pick<JobTokens, 'verify' | 'follow'>
   readonly pageKeys: Pick<PageKeys, 'senderOf'>
   /** The current roles of token owners. */
   readonly accounts: Pick<AccountCache, 'of'> & Pick<UserAccess, 'accessCheck'>
@@ -108,7 +112,7 @@ async function byCookie(ctx: Context, next: Next, deps: SignedInDeps): Promise<v
   }
 }
 
-/** Returns the rights of a request. Code in a session acts as a normal user, whatever rights the owner has. */
+/** Returns the rights of a request. Code in a session or job acts as a normal user, whatever rights the owner has. */
 function rightsOf(role: Role, mayUsePower: boolean): Pick<SignedIn, 'role' | 'mayUsePower'> {
   return { role: mayUsePower ? role : 'user', mayUsePower }
 }
@@ -121,14 +125,14 @@ async function byToken(
 ): Promise<void> {
   const { signIns, accounts } = deps
   const pass = await passOf(ctx, authorization, deps)
-  const { user, scopes, expiresAt, session } = pass
+  const { user, scopes, expiresAt, session, job } = pass
   ctx.state['token'] = { user, id: pass.id } satisfies SignedIn['token']
   // Before the next wait, during which the token may be revoked.
   ctx.state['access'] = accounts.accessCheck(user)
   const standing = await accounts.of(user)
   if (!standing.admitted) throw new AtelierError('ACCOUNT_REFUSED', standing.why)
-  const rights = rightsOf(standing.role, session === null)
-  Object.assign(ctx.state, { user, ...rights, scopes, expiresAt, session } satisfies SignedIn)
+  const rights = rightsOf(standing.role, session === null && job === undefined)
+  Object.assign(ctx.state, { user, ...rights, scopes, expiresAt, session, job } satisfies SignedIn)
   const follow: Follow = (end) => {
     const leaves = [
       pass.follow(end),
@@ -161,12 +165,24 @@ interface Pass extends Omit<SignedIn, 'role' | 'mayUsePower'> {
 // Recently verified tokens are cheap to check, so they are exempt from the limit on failures of
 // their address.
 async function passOf(ctx: Context, authorization: string, deps: SignedInDeps): Promise<Pass> {
-  const { apiTokens, sessionTokens, failures } = deps
+  const { apiTokens, sessionTokens, jobTokens, failures } = deps
   const session = sessionTokens.verify(authorization)
   if (session !== undefined) {
     const { id, user } = session
     const follow: Follow = (end) => sessionTokens.follow(session, end)
     return { user, scopes: SESSION_SCOPES, expiresAt: null, session: id, follow }
+  }
+  const job = jobTokens.verify(authorization)
+  if (job !== undefined) {
+    const follow: Follow = (end) => jobTokens.follow(job, end)
+    return {
+      user: job.user,
+      scopes: ['read'],
+      expiresAt: null,
+      session: null,
+      job: job.id,
+      follow,
+    }
   }
   let wrong: unknown = new AtelierError('TOKEN_INVALID')
   const attempt = async () => {
@@ -190,7 +206,7 @@ async function passOf(ctx: Context, authorization: string, deps: SignedInDeps): 
 function sessionIsOver(): AtelierError {
   return new AtelierError(
     'TOKEN_INVALID',
-    'This token is invalid, or its session has ended or was restarted. After a lock of its user, a session needs a restart to get a valid token.',
+    'This token is invalid, or its session or job has ended or was restarted. After a lock of its user, a session needs a restart to get a valid token.',
   )
 }
 

@@ -15,7 +15,7 @@ const POLL_MS = 300
 /** How many jobs that contain a text are searched for a name or the beginning of an id. */
 const MAX_SEARCHED = 1000
 /** The states that are final for a waiting command. A lost job may return, but no one knows when. */
-const SETTLED = new Set(['Finished', 'Failed', 'Killed', 'Canceled', 'Lost'])
+export const SETTLED = new Set(['Finished', 'Failed', 'Killed', 'Canceled', 'Lost'])
 
 const text = z.string().nullable()
 const number = z.number().nullable()
@@ -76,7 +76,7 @@ const tasksBody = z.object({ items: z.array(jobTask) })
 export type OwnJob = z.infer<typeof jobBody>
 
 interface WantedJobs {
-  readonly state?: string
+  readonly outcome?: string
   readonly failed?: 'true'
   readonly user?: string
   /** Text in the name, script or id. */
@@ -96,18 +96,26 @@ export class OwnJobs extends ApiCalls {
     return this.#post(`/api/v1/jobs/${encodeURIComponent(id)}/run-again${query}`)
   }
 
-  /** Returns jobs, newest first. */
-  async list({ limit, ...wanted }: WantedJobs): Promise<readonly OwnJob[]> {
+  /** Returns jobs, newest first, and whether there are more than the limit. */
+  async list({
+    limit,
+    ...wanted
+  }: WantedJobs): Promise<{ readonly items: readonly OwnJob[]; readonly hasMore: boolean }> {
     const jobs: OwnJob[] = []
-    for (let cursor: string | null = ''; cursor !== null && jobs.length < limit;) {
+    let cursor: string | null = ''
+    while (cursor !== null && jobs.length < limit) {
       const page = String(Math.min(200, limit - jobs.length))
-      const query = new URLSearchParams({ ...wanted, limit: page, ...(cursor && { cursor }) })
+      const query: URLSearchParams = new URLSearchParams({
+        ...wanted,
+        limit: page,
+        ...(cursor && { cursor }),
+      })
       const answer = await this.client.request('GET', `/api/v1/jobs?${query.toString()}`)
       const { items, next }: z.infer<typeof pageBody> = pageBody.parse(answer)
       jobs.push(...items)
       cursor = next
     }
-    return jobs
+    return { items: jobs, hasMore: cursor !== null }
   }
 
   async get(id: string): Promise<OwnJob> {
@@ -119,6 +127,7 @@ export class OwnJobs extends ApiCalls {
    * an id first, because that needs no right to list jobs, and also finds those of other users.
    */
   async withId<T>(text: string, action: (id: string) => Promise<T>): Promise<T> {
+    if (text === '') throw new CommandFailure('JOB_NOT_FOUND', 'The id of the job is empty.')
     try {
       return await action(text)
     } catch (error) {
@@ -127,6 +136,15 @@ export class OwnJobs extends ApiCalls {
       if (id === text) throw error
       return action(id)
     }
+  }
+
+  /** Like `withId`, for one job after the other. It finds all of several jobs first, so that a mistyped one changes nothing. */
+  async withEach(texts: readonly string[], action: (id: string) => Promise<void>): Promise<void> {
+    const [only] = texts
+    if (only !== undefined && texts.length === 1) return this.withId(only, action)
+    const ids = new Set<string>()
+    for (const text of texts) ids.add((await this.find(text)).id)
+    for (const id of ids) await action(id)
   }
 
   /** Returns the job that a user means; see `withId`. */
@@ -169,7 +187,7 @@ export class OwnJobs extends ApiCalls {
   }
 
   async #search(text: string): Promise<OwnJob> {
-    const candidates = await this.list({ q: text, limit: MAX_SEARCHED })
+    const { items: candidates, hasMore } = await this.list({ q: text, limit: MAX_SEARCHED })
     const matches = findNamed(candidates, text)
     if (matches.length > 1) {
       throw ambiguity('job', text, {
@@ -178,7 +196,7 @@ export class OwnJobs extends ApiCalls {
       })
     }
     const hint = `To see your jobs, run: ${ownCommand('job list')}`
-    if (candidates.length === MAX_SEARCHED) {
+    if (hasMore) {
       throw new CommandFailure(
         'JOB_AMBIGUOUS',
         `Too many jobs contain ${text}, so use an id. ${hint}`,

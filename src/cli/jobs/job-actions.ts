@@ -5,14 +5,15 @@ import { ownCommand } from '../../system/own-command.ts'
 import type { CliContext } from '../context.ts'
 import { printSubmitted } from './job-logs.ts'
 import { connectJobs, type Options } from '../client/job-clients.ts'
-import { clusterText, jobText, maintenanceText, withWarnings } from './job-texts.ts'
+import { clusterText, endOf, jobText, maintenanceText, withWarnings } from './job-texts.ts'
 import { type OwnJob, OwnJobs } from '../client/own-jobs.ts'
 import { print, textTable } from '../print.ts'
 import { fetchPreview, programNotes, warningNotes } from './program-notes.ts'
 import { withoutMissing } from '../options/resource-flags.ts'
-import { isInSession } from '../client/connect.ts'
-import { readSentText } from './sent-text.ts'
-import { toJobBody, type NewJobOptions, SUBMIT_MS, type JobArguments } from './job-body.ts'
+import { Outage } from '../client/outage.ts'
+import { CommandFailure, ExitWith } from '../failure.ts'
+import { prepareJob } from './new-job.ts'
+import { type NewJobOptions, SUBMIT_MS, type JobArguments } from './job-body.ts'
 
 export interface SubmitOptions extends NewJobOptions {
   readonly name?: string
@@ -25,6 +26,7 @@ export interface ListOptions {
   readonly failed?: boolean
   readonly allUsers?: boolean
   readonly limit: number
+  readonly all?: boolean
 }
 
 export interface StopOptions {
@@ -44,23 +46,22 @@ export async function submitJob(
   wanted: JobArguments<SubmitOptions>,
 ): Promise<void> {
   const { options } = wanted
-  const { name, kind, kernel } = options
-  const body = { ...toJobBody(context, wanted), ...withoutMissing({ name }) }
-  const clients = await connectJobs(context, options)
-  const text =
-    body.script && isInSession(context, options) ? await readSentText(body.script, kind) : undefined
-  const job = await new OwnJobs({ client: clients.api.waitingUpTo(SUBMIT_MS) }).submit(body, text)
+  const { name, kernel } = options
+  const { api, body: request, textBase64 } = await prepareJob(context, wanted)
+  const body = { ...request, ...withoutMissing({ name }) }
+  const clients = { api, jobs: new OwnJobs({ client: api }) }
+  const job = await new OwnJobs({ client: api.waitingUpTo(SUBMIT_MS) }).submit(body, textBase64)
   if (job.maintenance) context.stderr.write(`${maintenanceText(job)}\n`)
   const ofSession = context.environment['ATELIER_PROGRAMS']
   const image = context.environment['ATELIER_IMAGE']
-  if (image !== undefined && job.options?.image == null) {
+  if (image !== undefined && job.options?.image == null && options.inherit !== false) {
     context.stderr.write(
       `atelier: Warning: The job runs outside the image of this session. To run it there, add --image ${image}.\n`,
     )
   } else if (ofSession !== undefined) {
     const preview = await fetchPreview(clients.api, body)
     const notes = [
-      ...programNotes(preview.items, parseUsedPrograms(ofSession, SESSION_MARK)),
+      ...programNotes(preview, parseUsedPrograms(ofSession, SESSION_MARK)),
       // A followed job prints its warnings itself.
       ...(options.follow ? [] : warningNotes(preview, kernel)),
     ]
@@ -69,24 +70,47 @@ export async function submitJob(
   await printSubmitted(context, options, job, clients)
 }
 
-/** Submits a job again and prints the id of the new job or, with --follow, its output. */
+/** Submits jobs again and prints the ids of the new jobs or, with --follow, the output. */
 export async function runAgain(
   context: CliContext,
-  idOrName: string,
+  texts: readonly string[],
   options: Options & RunAgainOptions,
 ): Promise<void> {
+  if (options.follow && texts.length > 1)
+    throw new CommandFailure('USAGE', '--follow takes one job. To wait for several, use: job wait')
   const clients = await connectJobs(context, options)
   const jobs = new OwnJobs({ client: clients.api.waitingUpTo(SUBMIT_MS) })
-  const job = await jobs.withId(idOrName, (id) => jobs.runAgain(id, options.sameImage))
-  await printSubmitted(context, options, job, clients)
+  await jobs.withEach(texts, async (id) => {
+    await printSubmitted(context, options, await jobs.runAgain(id, options.sameImage), clients)
+  })
+}
+
+/** Prints how jobs have ended. Exits with the code of the first one that has not succeeded. */
+export async function waitForJobs(
+  context: CliContext,
+  texts: readonly string[],
+  options: Options,
+): Promise<void> {
+  const { jobs } = await connectJobs(context, options)
+  const waiting = { outage: new Outage(context), signal: context.stopSignal() }
+  const codes: number[] = []
+  await jobs.withEach(texts, async (id) => {
+    const job = await jobs.ended(id, waiting)
+    const text = `${job.id}  ${jobOutcome(job)}  ${withWarnings(job.reason, job.warnings)}`
+    print(context, options, { text: text.trim(), json: job })
+    codes.push(endOf(job).code)
+  })
+  const failure = codes.find((code) => code !== 0)
+  if (failure !== undefined) throw new ExitWith(failure)
 }
 
 export async function listJobs(context: CliContext, options: Options & ListOptions): Promise<void> {
-  const { state, failed, allUsers, limit } = options
+  const { state, failed, allUsers } = options
+  const limit = options.all ? Infinity : options.limit
   const { jobs } = await connectJobs(context, options)
-  const items = await jobs.list({
+  const { items, hasMore } = await jobs.list({
     limit,
-    ...(state && { state: state.join(',') }),
+    ...(state && { outcome: state.join(',') }),
     ...(failed && { failed: 'true' as const }),
     ...(allUsers && { user: '*' }),
   })
@@ -111,12 +135,11 @@ export async function listJobs(context: CliContext, options: Options & ListOptio
     rows.length === 0
       ? nothing
       : textTable([...headings, 'RAN', ...(hasIds ? ['CLUSTER'] : []), 'REASON'], rows)
-  print(context, options, { text, json: { items } })
-  if (state?.includes('Failed') && !state.includes('Finished')) {
+  print(context, options, { text, json: { items, hasMore } })
+  if (hasMore)
     context.stderr.write(
-      'atelier: --state takes the states of the API, in which a script that exits with an error is Finished. To list such jobs too, use --failed instead of --state.\n',
+      `atelier: There are more than these ${limit} jobs. To list all, add --all.\n`,
     )
-  }
 }
 
 export async function showJob(
@@ -138,19 +161,18 @@ export async function showJob(
   print(context, options, { text, json: { ...job, tasks } })
 }
 
-export async function stopJob(
+export async function stopJobs(
   context: CliContext,
-  idOrName: string,
+  texts: readonly string[],
   options: Options & StopOptions,
 ): Promise<void> {
   const { jobs } = await connectJobs(context, options)
   const { task, force = false } = options
-  const job = await jobs.withId(idOrName, async (id) => {
-    if (task === undefined) return jobs.stop({ id }, force)
-    await jobs.stopTask(id, task)
-    return jobs.get(id)
+  await jobs.withEach(texts, async (id) => {
+    if (task !== undefined) await jobs.stopTask(id, task)
+    const job = await (task === undefined ? jobs.stop({ id }, force) : jobs.get(id))
+    print(context, options, { text: `${job.id}  ${jobOutcome(job)}`, json: job })
   })
-  print(context, options, { text: `${job.id}  ${jobOutcome(job)}`, json: job })
 }
 
 function runTime({ startedAt, endedAt }: OwnJob): string {

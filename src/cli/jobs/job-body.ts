@@ -30,12 +30,16 @@ export interface JobOptions extends VariableOptions {
 export interface NewJobOptions extends JobOptions, ResourceFlags {
   readonly command?: string
   readonly kind?: JobKind
+  /** False to take nothing over from the session. */
+  readonly inherit?: boolean
 }
 
 /** The words and options of a command that creates a job or a schedule. */
 export interface JobArguments<More> {
   readonly file: string | undefined
   readonly args: readonly string[]
+  /** All words after the name of the command. */
+  readonly words: readonly string[]
   readonly options: Options & More
 }
 
@@ -45,7 +49,7 @@ export function toJobBody(context: CliContext, wanted: JobArguments<NewJobOption
   const { command, kind } = options
   const words = wanted.file === undefined ? [] : [wanted.file, ...wanted.args]
   // With --command, all words are arguments of the command.
-  const [file, ...args] = command === undefined ? words : [undefined, ...words]
+  const [file, args] = command === undefined ? [wanted.file, wanted.args] : [undefined, words]
   if (command === undefined && file === undefined) {
     throw new CommandFailure('USAGE', 'Name a file to run, or use --command NAME.')
   }
@@ -77,7 +81,9 @@ export function toJobFields(context: CliContext, options: Options & JobOptions) 
   return {
     ...withoutMissing({ kernel, python, r, webhook }),
     ...(workdir !== undefined && { workingDirectory: pathOnServer(context, options, workdir) }),
-    ...((env ?? secret) && { environment: readEnvironmentOptions(options, context.environment) }),
+    ...((env ?? secret ?? options.allowFallback) !== undefined && {
+      environment: readEnvironmentOptions(options, context.environment),
+    }),
     ...(Object.keys(notify).length > 0 && { notify }),
     ...(Object.keys(results).length > 0 && { results }),
   }

@@ -7,8 +7,9 @@ import { followJob } from '../client/follow-job.ts'
 import { connectJobs, type Options, type JobClients } from '../client/job-clients.ts'
 import { directiveNotes, endOf } from './job-texts.ts'
 import { Outage } from '../client/outage.ts'
-import type { OwnJob } from '../client/own-jobs.ts'
+import { type OwnJob, SETTLED } from '../client/own-jobs.ts'
 import { print } from '../print.ts'
+import { INCOMPLETE_OUTPUT } from '../../jobs/job-sentences.ts'
 
 const EXIT_INTERRUPTED = 130
 /** How long to wait for existing output if the server does not answer, in ms. */
@@ -28,9 +29,12 @@ export async function followLogs(
   options: Omit<Options, 'json'> & LogOptions,
 ): Promise<void> {
   const clients = await connectJobs(context, options)
-  const { id } = await clients.jobs.find(idOrName)
+  const { id, state, warnings } = await clients.jobs.find(idOrName)
   const from = await firstByte(clients.api, id, options)
-  await follow(context, clients, { id, from, until: options.follow ? 'end' : 'now' })
+  // A node may still be storing the output of a job that has ended.
+  const hasEnded = SETTLED.has(state) && state !== 'Lost'
+  await follow(context, clients, { id, from, until: options.follow ? 'end' : 'now', hasEnded })
+  if (warnings?.includes(INCOMPLETE_OUTPUT)) context.stderr.write(`atelier: ${INCOMPLETE_OUTPUT}\n`)
   if (options.follow) await endAs(context, {}, id, clients)
 }
 
@@ -75,6 +79,8 @@ interface Followed {
   readonly id: string
   readonly from: number
   readonly until: 'now' | 'end'
+  /** True to wait until the whole output is stored, also with `now`. */
+  readonly hasEnded?: boolean
   /** True if standard output is for JSON only. */
   readonly isJson?: boolean
 }
@@ -82,7 +88,7 @@ interface Followed {
 async function follow(
   context: CliContext,
   clients: JobClients,
-  { isJson = false, ...wanted }: Followed,
+  { isJson = false, hasEnded = false, ...wanted }: Followed,
 ): Promise<void> {
   const { stdout, stderr } = context
   const signal = context.stopSignal()
@@ -95,7 +101,15 @@ async function follow(
   const answered = () => outage.over()
   const givesUp = patience(outage, clients, wanted)
   try {
-    await followJob({ client: clients.api, ...wanted, write, answered, givesUp, signal })
+    await followJob({
+      client: clients.api,
+      ...wanted,
+      until: hasEnded ? 'end' : wanted.until,
+      write,
+      answered,
+      givesUp,
+      signal,
+    })
   } catch (error) {
     throw signal.aborted ? new ExitWith(EXIT_INTERRUPTED) : error
   }

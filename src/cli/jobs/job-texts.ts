@@ -4,6 +4,7 @@ import { CommandFailure } from '../failure.ts'
 import type { OwnJob } from '../client/own-jobs.ts'
 import { jobOutcome } from '../../jobs/job-outcome.ts'
 import { SECRETS_VARIABLE } from '../../jobs/requests/job-variables.ts'
+import { FALLBACK_VARIABLE } from '../../jobs/requests/allow-fallback.ts'
 
 /** Resolves a path of the server relative to `directory`, which is undefined on another computer. */
 export function absolutePath(path: string, directory: string | undefined): string {
@@ -37,16 +38,21 @@ export function parseVariables(
 export interface VariableOptions {
   readonly env?: readonly string[]
   readonly secret?: readonly string[]
+  readonly allowFallback?: boolean
 }
 
-/** Returns the variables of a job with the options `--env` and `--secret`. Throws like `parseVariables`. */
+/** Returns the variables of a job with the options `--env`, `--secret` and `--allow-fallback`. Throws like `parseVariables`. */
 export function readEnvironmentOptions(
-  { env = [], secret }: VariableOptions,
+  { env = [], secret, allowFallback }: VariableOptions,
   own: NodeJS.ProcessEnv,
 ) {
   if (secret?.some((name) => !/^\w+$/.test(name)))
     throw new CommandFailure('USAGE', '--secret takes only the name of a secret.')
-  return { ...parseVariables(env, own), ...(secret && { [SECRETS_VARIABLE]: secret.join(' ') }) }
+  return {
+    ...parseVariables(env, own),
+    ...(secret && { [SECRETS_VARIABLE]: secret.join(' ') }),
+    ...(allowFallback !== undefined && { [FALLBACK_VARIABLE]: allowFallback ? 'yes' : 'no' }),
+  }
 }
 
 /** The exit code for a lost job: EX_TEMPFAIL of sysexits(3). */

@@ -7,17 +7,21 @@ const programsResponse = z.object({
     z.object({ language: z.enum(['python', 'r']), version: z.string(), path: z.string() }),
   ),
   warnings: z.array(z.string()).default([]),
+  refusals: z.array(z.string()).default([]),
+  project: z.object({ python: z.string().optional(), hasR: z.boolean() }).default({ hasR: false }),
   missingKernel: z.object({ name: z.string(), available: z.array(z.string()) }).optional(),
 })
 
-type Preview = z.infer<typeof programsResponse>
+export type Preview = z.infer<typeof programsResponse>
+
+export const NO_PREVIEW: Preview = programsResponse.parse({ items: [] })
 
 /** Asks what a job will run. The answer is empty if the server cannot say. */
 export async function fetchPreview(api: Pick<ApiClient, 'request'>, job: object): Promise<Preview> {
   try {
     return programsResponse.parse(await api.request('POST', '/api/v1/job-choices/programs', job))
   } catch {
-    return { items: [], warnings: [] }
+    return NO_PREVIEW
   }
 }
 
@@ -35,15 +39,16 @@ export function warningNotes(
   return [...warnings, ...ofKernel].map((warning) => `Warning: ${warning}`)
 }
 
-/** Names the programs of a job, with a warning for each one that is not the session's. */
+/** Names the programs of a job, with a warning for each one that is neither the session's nor its project's. */
 export function programNotes(
-  ofJob: readonly UsedProgram[],
+  { items: ofJob, project }: Pick<Preview, 'items' | 'project'>,
   ofSession: readonly UsedProgram[],
 ): readonly string[] {
   return ofJob.flatMap((program) => {
     const { language, version, path } = program
     const own = ofSession.find((each) => each.language === language)
     const note = `The job will run ${programTitle(program)} (${path}).`
+    if (language === 'r' ? project.hasR : project.python !== undefined) return [note]
     // The packages of Python belong to its environment, and those of R to its version.
     if (own === undefined || (language === 'r' ? own.version === version : own.path === path))
       return [note]

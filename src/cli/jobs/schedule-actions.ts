@@ -11,7 +11,6 @@ import type { UserOption } from '../options/user-option.ts'
 import { withWarnings } from './job-texts.ts'
 import { fetchPreview, warningNotes } from './program-notes.ts'
 import {
-  toJobBody,
   toJobFields,
   type JobOptions,
   type NewJobOptions,
@@ -19,6 +18,7 @@ import {
   type JobArguments,
 } from './job-body.ts'
 import { decidingRun, FILE_MISSING, successCount } from '../../jobs/schedules/last-runs.ts'
+import { prepareJob } from './new-job.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
 
@@ -39,14 +39,13 @@ export async function createSchedule(
   wanted: JobArguments<CreateOptions>,
 ): Promise<void> {
   const { options } = wanted
-  const request = toJobBody(context, wanted)
+  const { api: client, body: request } = await prepareJob(context, wanted)
   const body = {
     timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone,
     ...timing(options),
     enabled: options.paused !== true,
     request,
   }
-  const client = await connect(context, options)
   const schedules = new OwnSchedules({ client: client.waitingUpTo(SUBMIT_MS) })
   const schedule = await schedules.create(body)
   for (const note of warningNotes(await fetchPreview(client, request), options.kernel))

@@ -22,6 +22,7 @@ export function withTarget(command: Command): Command {
         'notebook',
       ]),
     )
+    .option('--no-inherit', 'in a session: do not take over its Python, R and image')
 }
 
 /** Adds the options of a job that a schedule has too, and can change later. */
@@ -44,6 +45,10 @@ export function withJobOptions(command: Command): Command {
       '--secret <name>',
       'a secret that the job needs, also one that applies only on request; repeatable',
       oneMore,
+    )
+    .option(
+      '--allow-fallback',
+      'run with a warning if the job cannot have the environment, kernel or #SBATCH lines that its file or project names',
     )
     .option('--workdir <directory>', 'the working directory (default: the directory of the file)')
     .option(

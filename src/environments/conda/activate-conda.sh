@@ -24,6 +24,12 @@ print_changes() {
   done
 }
 
+# Lets the calling shell report a problem.
+atelier_tell() {
+  local atelier_quote="'\\''"
+  printf "tell '%s'\n" "${1//\'/"$atelier_quote"}" >&3
+}
+
 run_scripts() {
   for atelier_script in "$CONDA_PREFIX/etc/conda/$1"/*.sh; do
     if [ -r "$atelier_script" ]; then . "$atelier_script"; fi
@@ -48,7 +54,7 @@ activate_by_pixi() {
   # pixi's installer adds its folder to PATH only for interactive shells.
   if ! atelier_pixi=$(PATH=$PATH:${PIXI_HOME:-$HOME/.pixi}/bin type -P pixi); then
     if grep -qsw activation "$atelier_project"/{pixi,pyproject}.toml; then
-      echo "atelier: Warning: The activation of $atelier_project is left out, because pixi is neither in PATH nor in ~/.pixi/bin."
+      atelier_tell "The activation of $atelier_project is left out, because pixi is neither in PATH nor in ~/.pixi/bin."
     fi
     return 1
   fi
@@ -57,7 +63,7 @@ activate_by_pixi() {
     "$atelier_pixi" shell-hook --as-is --shell bash --change-ps1 false --no-completions \
       --manifest-path "$atelier_project" --environment "${atelier_place##*/}"
   ); then
-    echo "atelier: Warning: The activation of $atelier_project is left out, because \"pixi shell-hook --as-is\" failed."
+    atelier_tell "The activation of $atelier_project is left out, because \"pixi shell-hook --as-is\" failed."
     return 1
   fi
   eval "$atelier_hook"
@@ -69,7 +75,7 @@ activate_by_pixi() {
 
 exec 3>&1 >&2
 # A script may end this shell.
-trap 'print_changes >&3' EXIT
+trap 'print_changes >&3; [ -n "${atelier_is_done:-}" ] || atelier_tell "The activation of ${CONDA_PREFIX:-} is incomplete, because ${atelier_script:-a script} has ended it."' EXIT
 if [ -n "${CONDA_PREFIX:-}" ]; then run_scripts deactivate.d; fi
 for place in "${wanted[@]}"; do
   export CONDA_PREFIX=$place CONDA_DEFAULT_ENV=${place##*/} CONDA_SHLVL=1
@@ -77,3 +83,4 @@ for place in "${wanted[@]}"; do
   set_variables
   run_scripts activate.d
 done
+atelier_is_done=yes

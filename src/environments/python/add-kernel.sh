@@ -9,7 +9,7 @@ home=$HOME
 environment=$GIVEN_ENVIRONMENT
 offer_repositories
 load_chosen_modules
-if [ -n "$environment" ]; then enter_environment; fi
+if [ -n "$environment" ]; then report_lost_python_of_job && enter_environment; fi
 lend_pip_module
 activate_conda
 exec "$GIVEN_PYTHON" -m pip install --quiet --no-input --disable-pip-version-check ipykernel

@@ -22,7 +22,8 @@ has_python() {
 # Sets `environment` to $1, and returns whether the project in `at` can use it. In a shared folder, it may be a trap.
 is_own_environment() {
   environment=$1
-  [ -e "$environment" ] || return 1
+  # A link may lead to a scratch disk that was purged.
+  [ -e "$environment" ] || [ -L "$environment" ] || return 1
   # A job's user has asked to run the folder's code. So the user's own environment needs no trust there.
   if [ -n "${is_job:-}" ] && [ -z "${ATELIER_SHARED_UID:-}" ] && [ -O "$environment" ]; then :
   elif ! is_shared "$at"; then

@@ -75,6 +75,5 @@ report_lost_pythons() {
 
 # Reports the environment that a job uses or should use, if it needs a rebuild.
 report_lost_python_of_job() {
-  if is_in_session; then return 0; fi
   if needs_rebuild "$passed_over" || needs_rebuild "$environment"; then tell "$offer"; fi
 }

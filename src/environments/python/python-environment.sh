@@ -28,7 +28,6 @@ report_untrusted() {
 #
 # Only users set VIRTUAL_ENV. Poetry, Pipenv and PDM use that environment for any project, and remove packages from it.
 enter_environment() {
-  report_lost_python_of_job
   if [ "${VIRTUAL_ENV:-}" != "$environment" ]; then unset VIRTUAL_ENV; fi
   unset PYTHONHOME
   PATH=${PATH:-/usr/local/bin:/usr/bin:/bin}

@@ -2,10 +2,11 @@ import { dirname, resolve } from 'node:path'
 import { parseArray } from '../../launcher/job-array.ts'
 import type { SessionLimits } from '../../placement/session-limits.ts'
 import { formatCount } from '../../system/formats/format-count.ts'
+import { FALLBACK_ADVICE } from '../requests/allow-fallback.ts'
 import { nameOf } from '../requests/job-request.ts'
 import type { JobRequest } from '../workbench-job.ts'
 import { type Allowance, batchResources } from './batch-resources.ts'
-import { digestOf, readDirectives } from './directives.ts'
+import { digestOf, type Directive, readDirectives } from './directives.ts'
 import type { JobBatch, OwnChoices } from './job-batch.ts'
 import { exported, type Judged, judgeDirectives, reported } from './judge-directives.ts'
 
@@ -24,13 +25,39 @@ export interface BatchPlan {
   readonly nodes?: number
 }
 
+/** The options without which a script gives another result, each with the values that change nothing. */
+const DECISIVE: Readonly<Record<string, RegExp | null>> = {
+  array: null,
+  begin: /^now$/,
+  chdir: /^\.\/?$/,
+  dependency: null,
+  export: /^all$/i,
+  hold: null,
+  input: /^\/dev\/null$/,
+  nodes: /^1(-|$)/,
+  ntasks: /^1$/,
+  'ntasks-per-node': /^1$/,
+  'tasks-per-node': /^1$/,
+}
+
 /** Returns the plan for a script in a cluster that is not Slurm; undefined if the script has no directives. */
-export function planElsewhere(head: Buffer): BatchPlan | undefined {
-  const reason = '#SBATCH lines have no effect here, because the job does not run on Slurm.'
+export function planElsewhere(head: Buffer, allowsFallback = false): BatchPlan | undefined {
+  const ignored = {
+    effect: 'ignored',
+    reason: '#SBATCH lines have no effect here, because the job does not run on Slurm.',
+  } as const
+  const refused = {
+    effect: 'refused',
+    reason: `The job does not run on Slurm, and would give another result without this option. ${FALLBACK_ADVICE}`,
+  } as const
+  const isDecisive = ({ name, value, treatment }: Directive) =>
+    treatment !== 'ignored' && Object.hasOwn(DECISIVE, name) && !DECISIVE[name]?.test(value ?? '')
   const directives = readDirectives(head)
     // Lines that not even sbatch reads may belong to a script that this one writes.
     .filter(({ name, treatment }) => name !== '' || treatment !== 'ignored')
-    .map((directive) => reported({ ...directive, effect: 'ignored', reason }))
+    .map((directive) =>
+      reported({ ...directive, ...(isDecisive(directive) && !allowsFallback ? refused : ignored) }),
+    )
   return directives.length === 0 ? undefined : { changes: { batch: { directives } } }
 }
 

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import type { Ides } from '../../ides/ides.ts'
 import type { Versions } from '../../environments/versions.ts'
 import type { AllowedCommands } from '../requests/allowed-commands.ts'
-import { type CommandedJob, jobCommand, type JobCommand } from './job-command.ts'
+import { type CommandedJob, type JobAccess, jobCommand, type JobCommand } from './job-command.ts'
 import type { JobTexts } from '../requests/submitted-text.ts'
 
 const RUNNER = new URL('../scripts/run-notebook.py', import.meta.url)
@@ -33,13 +33,14 @@ export class CommandResolver {
    * COMMAND_UNKNOWN or BAD_REQUEST if the job cannot run, and temporary errors such as
    * LAUNCHER_UNAVAILABLE.
    */
-  async of(job: CommandedJob & { readonly user: string }): Promise<JobCommand> {
+  async of(job: CommandedJob & { readonly user: string }, access?: JobAccess): Promise<JobCommand> {
     // Only notebooks need a Python with a Jupyter kernel.
     const ide = job.kind === 'notebook' ? 'jupyterlab' : 'vscode'
     return jobCommand(job, {
       home: await this.#deps.homeOf(job.user),
       versions: await this.#deps.versions.choose(job.user, ide, job),
       commands: this.#deps.commands(),
+      access,
       jupyterBuild: this.#deps.ides.jupyterBuild,
       rPaths: this.#deps.ides.rPaths,
       repositories: this.#deps.ides.repositories,

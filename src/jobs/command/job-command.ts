@@ -36,6 +36,12 @@ export type CommandedJob = JobRequest &
   Pick<WorkbenchJob, 'id'> &
   Partial<Pick<WorkbenchJob, 'schedule' | 'createdAt' | 'batch' | 'textDigest' | 'imageDigest'>>
 
+export interface JobAccess {
+  readonly program: { readonly node: string; readonly script: string }
+  /** The node's address and the job's token. */
+  readonly variables: Variables
+}
+
 /** The data that a job's command needs in addition to the request. */
 export interface JobContext {
   /** Home directory of the user. */
@@ -52,6 +58,8 @@ export interface JobContext {
   readonly text?: Buffer | undefined
   /** The ids of the schedule's jobs whose results must stay for a mail. */
   readonly unmailed?: readonly string[] | undefined
+  /** What the command `atelier` needs; undefined if the job has no such command. */
+  readonly access?: JobAccess | undefined
   /** For notebooks only: Jupyter, and the Python program that runs a notebook with it. */
   readonly notebooks?: {
     readonly jupyter: Pick<Program, 'words' | 'binDirectory'>
@@ -83,11 +91,17 @@ function plainCommand(
     rserver,
     text,
     unmailed,
+    access,
     notebooks,
   }: JobContext,
 ): JobCommand {
   const { id, kind, script, args, batch } = job
-  const environment = { ...batch?.applied?.environment, ...job.environment, [JOB_ID_VARIABLE]: id }
+  const environment = {
+    ...batch?.applied?.environment,
+    ...job.environment,
+    ...access?.variables,
+    [JOB_ID_VARIABLE]: id,
+  }
   const workingDirectory = job.workingDirectory ?? (script === null ? home : dirname(script))
   if (kind === 'command') {
     return { ...allowedWords(job, commands), environment, workingDirectory }
@@ -103,6 +117,8 @@ function plainCommand(
     schedule: job.schedule ?? undefined,
     ignoresFirstLine: job.schedule != null && job.followsFirstLine !== true,
     kernel: job.kernel,
+    hasImage: job.options?.image != null,
+    program: access?.program,
     id,
     results: job.results,
     unmailed,

@@ -31,6 +31,7 @@ const PROGRAMS = {
     GIVEN_BASH_PRELUDE: programText(new URL('../scripts/bash-prelude.sh', import.meta.url)),
   },
 } as const
+const PROJECT_PROFILE = programText(new URL('../scripts/project-profile.R', import.meta.url))
 const AFTER_RESULTS = programText(new URL('../scripts/after-results.sh', import.meta.url))
 const BATCH_FILES = programText(new URL('../scripts/batch-files.sh', import.meta.url))
 const NOTEBOOK = programText(new URL('../scripts/notebook-job.sh', import.meta.url))
@@ -61,6 +62,9 @@ export interface JobEnvironment extends EnvironmentContext {
   readonly ignoresFirstLine?: boolean
   /** The kernel that the user has chosen for a notebook. */
   readonly kernel?: string | undefined
+  readonly hasImage?: boolean
+  /** Node and Atelier's program, for the command `atelier`; undefined if the job's host may lack them. */
+  readonly program?: { readonly node: string; readonly script: string } | undefined
   /** The size of the submitted text, if the job has one. */
   readonly textBytes?: number | undefined
   readonly submittedAt?: Date | undefined
@@ -145,6 +149,10 @@ function jobValues(context: JobEnvironment): ShellValues {
       ? `atelier schedule edit ${schedule} --python default`
       : 'atelier job submit FILE',
     GIVEN_IGNORES_FIRST_LINE: context.ignoresFirstLine ? 'yes' : '',
+    GIVEN_PROJECT_PROFILE: PROJECT_PROFILE,
+    GIVEN_HAS_IMAGE: context.hasImage ? 'yes' : '',
+    GIVEN_NODE: context.program?.node ?? '',
+    GIVEN_MAIN: context.program?.script ?? '',
     GIVEN_KERNEL: context.kernel ?? '',
     GIVEN_DIRECTIVES: context.batch?.isUnread ? 'unread' : (context.batch?.applied?.digest ?? ''),
     GIVEN_TEXT_BYTES: String(context.textBytes ?? ''),

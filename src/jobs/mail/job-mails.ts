@@ -8,6 +8,9 @@ import { describeFailure, jobReport } from './job-report.ts'
 
 export type ScheduleLabel = Pick<Schedule, 'name' | 'timeZone'>
 
+/** A schedule whose last run had a warning for which its next run will fail. */
+export type DoomedSchedule = Pick<Schedule, 'id' | 'user' | 'name'>
+
 /** Returns the mails that an ended job has asked for. Only a job that succeeded sends its document. */
 export function mailsOfJob(job: WorkbenchJob, schedule: ScheduleLabel | null): readonly NewMail[] {
   const { name: title } = schedule ?? job
@@ -57,5 +60,20 @@ export function mailOfSchedule(
             'If this repeats, you get no further mail until the result changes.',
           ],
     page: job === null ? '/schedules' : `/jobs/${job}`,
+  }
+}
+
+/** Returns the mail that warns an owner after the upgrade from 0.5.0. It leaves out the warning, which is a line of output. */
+export function mailOfDoomedSchedule({ id, user, name }: DoomedSchedule): NewMail {
+  return {
+    occasion: `${id} upgrade`,
+    user,
+    kind: 'schedules',
+    subject: `Schedule “${name}” is likely to fail after an upgrade of Atelier`,
+    lines: [
+      'Its last run had a warning, because it could not do exactly what its file or project asks for. Such runs now fail.',
+      `Fix the cause that the warning names. To run it as before: atelier schedule edit ${id} --allow-fallback`,
+    ],
+    page: '/schedules',
   }
 }

@@ -1,4 +1,5 @@
 import { formatCount } from '../../system/formats/format-count.ts'
+import { jobOutcome, type JobOutcome } from '../job-outcome.ts'
 import { withoutOutput } from '../job-sentences.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
 
@@ -12,13 +13,19 @@ export function describeFailure({ state, exitCode, reason }: JobEnd): string | n
   return withoutOutput(reason) ?? `Its state is ${state}.`
 }
 
+const ENDS: Partial<Record<JobOutcome, string>> = {
+  Stopped: 'was stopped',
+  Killed: 'was killed',
+  Canceled: 'was canceled',
+}
+
 /** Describes the end of a job for mail and chat. Warnings are lines of its output, so they are only counted. */
-export function jobReport(job: JobEnd & Pick<WorkbenchJob, 'name' | 'warnings'>): {
+export function jobReport(job: JobEnd & Pick<WorkbenchJob, 'name' | 'warnings' | 'desired'>): {
   readonly title: string
   readonly text: string
 } {
   const failure = describeFailure(job)
-  const title = `Job “${job.name}” ${failure === null ? 'succeeded' : 'failed'}`
+  const title = `Job “${job.name}” ${failure === null ? 'succeeded' : (ENDS[jobOutcome(job)] ?? 'failed')}`
   const warnings = job.warnings?.length
     ? `It has ${formatCount(job.warnings.length, 'warning')}.`
     : null

@@ -2,7 +2,13 @@ import type { Outbox } from '../../deliveries/mail/outbox.ts'
 import { decidingRun } from '../schedules/last-runs.ts'
 import type { Schedule } from '../schedules/schedule.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
-import { mailOfSchedule, mailsOfJob, type ScheduleLabel } from './job-mails.ts'
+import {
+  type DoomedSchedule,
+  mailOfDoomedSchedule,
+  mailOfSchedule,
+  mailsOfJob,
+  type ScheduleLabel,
+} from './job-mails.ts'
 
 /** Remembers which ends have caused their mails. Every method throws DATABASE_UNAVAILABLE. */
 export interface MailedEnds {
@@ -18,6 +24,8 @@ export interface MailedEnds {
     })[]
   >
   markSchedule(id: string, mailedOutcome: string): Promise<void>
+  /** Returns schedules only in the first days after the upgrade, while the queue still knows their mails. */
+  doomedSchedules(): Promise<readonly DoomedSchedule[]>
 }
 
 /** Queues the mails about jobs and schedules. Each mark follows its mails, so a killed node loses none. */
@@ -32,4 +40,6 @@ export async function mailEnds(ends: MailedEnds, outbox: Pick<Outbox, 'add'>): P
     await outbox.add(mailOfSchedule(schedule, run))
     await ends.markSchedule(schedule.id, run.outcome)
   }
+  for (const schedule of await ends.doomedSchedules())
+    await outbox.add(mailOfDoomedSchedule(schedule))
 }

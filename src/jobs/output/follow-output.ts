@@ -57,7 +57,7 @@ export async function* followOutput(deps: {
         const reported = await readPieces(reader, at, Math.min(size, at + PIECE))
         if (reported.to === at) break
         at = reported.to
-        if (reported.pieces.length > 0) yield { kind: 'output', reported }
+        yield { kind: 'output', reported }
       }
       if (complete) return
       await delay(LOOK_EVERY, undefined, { signal }).catch(() => undefined)
@@ -76,11 +76,12 @@ async function readPieces(reader: OutputReader, from: number, end: number): Prom
   const bytes = read.subarray(0, Math.max(begin, wholeCharacters(read)))
   const to = from + bytes.length
   const segments = await reader.segments(from + begin, to)
-  const pieces = segments.map((segment, place) => {
-    // An added line end belongs to the line before it.
-    const { stream } = (segment.stream === 'break' && segments[place - 1]) || segment
-    const text = bytes.toString('utf8', segment.from - from, segment.to - from)
-    return { type: outputType(stream), text }
-  })
+  // The line ends between two streams are only for people who read both together.
+  const pieces = segments
+    .filter(({ stream }) => stream !== 'break')
+    .map((segment) => ({
+      type: segment.stream === 'notice' ? ('stderr' as const) : outputType(segment.stream),
+      text: bytes.toString('utf8', segment.from - from, segment.to - from),
+    }))
   return { from: from + begin, to, pieces }
 }

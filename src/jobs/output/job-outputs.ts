@@ -11,6 +11,7 @@ import { OutputCollector } from './output-collector.ts'
 import { MIN_ROOM, type OutputRoom } from './output-room.ts'
 import { UsageCollector } from './usage-collector.ts'
 import type { UsageTotals } from './usage-writer.ts'
+import { INCOMPLETE_OUTPUT } from '../job-sentences.ts'
 
 const AGAIN_MS = 500
 
@@ -161,7 +162,8 @@ export class JobOutputs {
     const ended = this.ended(job.id)
     if (output.isComplete) await ended
     const lastError = job.exitCode ? await this.#lastError(job) : undefined
-    return { ...usage.totals, outputBytes: output.size, lastError, warnings: output.warnings }
+    const warnings = output.isComplete ? output.warnings : [INCOMPLETE_OUTPUT, ...output.warnings]
+    return { ...usage.totals, outputBytes: output.size, lastError, warnings }
   }
 
   /** Forgets an ended job when its output is stored. */

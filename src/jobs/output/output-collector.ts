@@ -153,36 +153,38 @@ export class OutputCollector {
   async #storeBeginning(writer: OutputWriter, signal: AbortSignal): Promise<boolean> {
     const lines = new BufferedLines(writer.stored)
     const skip = new SkipStored(writer.stored)
-    const isOver = await this.#read(signal, async (type, bytes) => {
-      await this.#storeWhatFits(writer, type, lines.take(type, skip.take(type, bytes)), signal)
+    const isOver = await this.#read(signal, async ({ type, hasMore }, bytes) => {
+      await this.#addWhatFits(writer, type, lines.take(type, skip.take(type, bytes)), signal)
+      if (!hasMore) await this.#flush(writer, signal)
       return !isCut(writer)
     })
-    if (!isOver) return false
-    for (const [stream, bytes] of lines.rest()) {
-      if (!isCut(writer)) await this.#storeWhatFits(writer, stream, bytes, signal)
+    for (const [stream, bytes] of isOver ? lines.rest() : []) {
+      if (!isCut(writer)) await this.#addWhatFits(writer, stream, bytes, signal)
     }
-    return true
+    await this.#flush(writer, signal)
+    return isOver
   }
 
   /** Adds the end of an output that was cut. Returns false if the stream broke. */
   async #storeEnd(writer: OutputWriter, signal: AbortSignal): Promise<boolean> {
     const end = new OutputEnd()
-    const isOver = await this.#read(signal, async (type, bytes) => {
+    const isOver = await this.#read(signal, async ({ type }, bytes) => {
       end.add(type, bytes)
       return true
     })
     if (!isOver) return false
     const skip = new SkipStored(writer.stored)
     for (const { type, bytes } of end.pieces(writer.stored)) {
-      await this.#append(writer, `${type}-end`, skip.take(`${type}-end`, bytes), signal)
+      addInOwnLine(writer, `${type}-end`, skip.take(`${type}-end`, bytes))
     }
+    await this.#flush(writer, signal)
     return true
   }
 
   /** Passes the output from its beginning to `take`, for as long as that returns true. Returns false if the stream broke. */
   async #read(
     signal: AbortSignal,
-    take: (type: JobOutput['type'], bytes: Buffer) => Promise<boolean>,
+    take: (piece: JobOutput, bytes: Buffer) => Promise<boolean>,
   ): Promise<boolean> {
     const { launcher, runId } = this.#deps
     // Leaving the loop would otherwise wait for the next piece.
@@ -194,7 +196,7 @@ export class OutputCollector {
       for await (const piece of launcher.output(runId, until)) {
         this.#taken++
         this.#scanner.take(piece.type, piece.output)
-        if (!(await take(piece.type, text.bytes(piece)))) return true
+        if (!(await take(piece, text.bytes(piece)))) return true
       }
       // An aborted signal ends the stream without an error.
       signal.throwIfAborted()
@@ -207,8 +209,8 @@ export class OutputCollector {
     }
   }
 
-  /** Stores new output. If it does not fit, a notice follows the part that does. */
-  async #storeWhatFits(
+  /** Adds new output. If it does not fit, a notice follows the part that does. */
+  async #addWhatFits(
     writer: OutputWriter,
     stream: OutputStreamName,
     bytes: Buffer,
@@ -219,21 +221,12 @@ export class OutputCollector {
       this.#room = await this.#untilDone(() => this.#deps.room(writer.size, needed), signal)
     }
     const kept = upTo(bytes, this.#room.bytes - writer.size)
-    await this.#append(writer, stream, kept, signal)
-    if (kept.length === bytes.length) return
-    await this.#untilDone(() => writer.append('notice', gapNotice(this.#room)), signal)
+    addInOwnLine(writer, stream, kept)
+    if (kept.length < bytes.length) writer.add('notice', gapNotice(this.#room))
   }
 
-  async #append(
-    writer: OutputWriter,
-    stream: OutputStreamName,
-    bytes: Buffer,
-    signal: AbortSignal,
-  ): Promise<void> {
-    if (writer.continuesLine(stream, bytes)) {
-      await this.#untilDone(() => writer.append('break', LINE_END), signal)
-    }
-    await this.#untilDone(() => writer.append(stream, bytes), signal)
+  async #flush(writer: OutputWriter, signal: AbortSignal): Promise<void> {
+    await this.#untilDone(() => writer.flush(), signal)
   }
 
   /** Retries until the work succeeds. Logs the first failure and the recovery. */
@@ -271,6 +264,11 @@ export class OutputCollector {
       return false
     }
   }
+}
+
+function addInOwnLine(writer: OutputWriter, stream: OutputStreamName, bytes: Buffer): void {
+  if (writer.continuesLine(stream, bytes)) writer.add('break', LINE_END)
+  writer.add(stream, bytes)
 }
 
 function isCut(writer: OutputWriter): boolean {

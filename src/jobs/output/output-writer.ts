@@ -2,7 +2,13 @@ import type { OutputFiles } from './output-files.ts'
 import { closeHandles, openForWriting, type OutputHandles } from './output-handles.ts'
 import type { OutputStreamName, StreamBytes } from './output-streams.ts'
 import { writeAt } from './read-write.ts'
-import { LINE_RECORD, STREAM_RECORD, toBytes, type LineRecord } from './records.ts'
+import {
+  LINE_RECORD,
+  STREAM_RECORD,
+  toBytes,
+  type LineRecord,
+  type StreamRecord,
+} from './records.ts'
 import { recoverOutput, type StoredOutput } from './recover-output.ts'
 import { visibleLine, withoutSequences } from './redrawn-line.ts'
 
@@ -25,6 +31,8 @@ export class OutputWriter {
   #lineRecords: number
   #indexed: number
   #unwritten: LineRecord[] = []
+  #newStreams: StreamRecord[] = []
+  #newBytes: Buffer[] = []
 
   private constructor(files: OutputHandles, found: StoredOutput) {
     this.#files = files
@@ -66,29 +74,35 @@ export class OutputWriter {
     return stream !== this.#stream && this.#openLine.isContinuedBy(bytes)
   }
 
-  /**
-   * Appends whole characters of a stream. Throws the errors of node:fs. In that case nothing is
-   * appended, and the call can be repeated.
-   */
-  async append(stream: OutputStreamName, bytes: Buffer): Promise<void> {
-    if (bytes.length === 0) return
-    if (stream !== this.#stream) {
-      const record = toBytes(STREAM_RECORD, [{ offset: this.#size, stream }])
-      await writeAt(this.#files.streams, this.#streamRecords * STREAM_RECORD.size, record)
-      this.#streamRecords++
-      this.#stream = stream
-    }
-    await writeAt(this.#files.output, this.#size, bytes)
+  /** Adds whole characters of a stream. They count at once, and `flush` writes them. */
+  add(stream: OutputStreamName, bytes: Buffer): this {
+    if (bytes.length === 0) return this
+    if (stream !== this.#stream) this.#newStreams.push({ offset: this.#size, stream })
+    this.#stream = stream
+    this.#newBytes.push(bytes)
     this.#size += bytes.length
     this.#stored[stream] += bytes.length
     this.#openLine.push(bytes)
-    const index = (line: number, offset: number) => {
-      if (offset - this.#indexed < INDEXED_EVERY) return
-      this.#indexed = offset
-      this.#unwritten.push({ line, offset })
-    }
-    this.#cutter.push(bytes, index, index)
+    this.#cutter.push(bytes, this.#noteLine, this.#noteLine)
+    return this
+  }
+
+  /** Writes what was added. Throws the errors of node:fs, and can then be repeated. */
+  async flush(): Promise<void> {
+    const records = toBytes(STREAM_RECORD, this.#newStreams)
+    await writeAt(this.#files.streams, this.#streamRecords * STREAM_RECORD.size, records)
+    this.#streamRecords += this.#newStreams.length
+    this.#newStreams = []
+    const bytes = Buffer.concat(this.#newBytes)
+    await writeAt(this.#files.output, this.#size - bytes.length, bytes)
+    this.#newBytes = []
     await this.#index()
+  }
+
+  readonly #noteLine = (line: number, offset: number): void => {
+    if (offset - this.#indexed < INDEXED_EVERY) return
+    this.#indexed = offset
+    this.#unwritten.push({ line, offset })
   }
 
   async close(): Promise<void> {

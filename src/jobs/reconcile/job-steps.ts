@@ -8,7 +8,13 @@ import { runningTime } from '../../system/running-time.ts'
 import { jobPlacementRequest } from '../held-job.ts'
 import type { JobRuns } from './job-runs.ts'
 import { unavailableSentence } from '../../sessions/lost-sentences.ts'
-import { DOES_NOT_FIT, endSentence, gpuSentence, NO_SERVER } from '../job-sentences.ts'
+import {
+  DOES_NOT_FIT,
+  endSentence,
+  gpuSentence,
+  INCOMPLETE_OUTPUT,
+  NO_SERVER,
+} from '../job-sentences.ts'
 import type { JobChanges, JobStore } from '../job-store.ts'
 import { newWarnings } from '../output/job-warnings.ts'
 import type { JobWatch } from './job-watch.ts'
@@ -183,7 +189,7 @@ export class JobSteps {
       // The end of the job is recorded after the restart, when its output is complete.
       if (asAtelierError(error).code === 'NODE_STOPPING') throw error
       this.#deps.log.warn({ err: error, job: job.id }, 'cannot store the complete output of a job')
-      return {}
+      return { warnings: [INCOMPLETE_OUTPUT] }
     } finally {
       clearTimeout(timer)
     }

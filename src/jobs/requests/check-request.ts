@@ -1,4 +1,5 @@
 import { AtelierError } from '../../errors.ts'
+import { FALLBACK_VARIABLE } from './allow-fallback.ts'
 import { type AllowedCommands, allowedWords } from './allowed-commands.ts'
 import type { JobRequest } from '../workbench-job.ts'
 import { requireValues, SECRETS_VARIABLE } from './job-variables.ts'
@@ -55,7 +56,7 @@ export function checkRequest(
     }
     if (
       name.startsWith('ATELIER_') &&
-      !['ATELIER_R_START', 'ATELIER_CREDENTIAL', SECRETS_VARIABLE].includes(name)
+      !['ATELIER_R_START', 'ATELIER_CREDENTIAL', SECRETS_VARIABLE, FALLBACK_VARIABLE].includes(name)
     )
       throw wrong(`${name} is reserved: Atelier sets variables that begin with ATELIER_.`)
   }

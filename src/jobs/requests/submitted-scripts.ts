@@ -3,6 +3,7 @@ import type { Profiles } from '../../placement/grants.ts'
 import type { Limits } from '../../placement/limits.ts'
 import { type BatchPlan, planElsewhere, planOnSlurm } from '../batch/batch-plan.ts'
 import { HEAD_BYTES } from '../batch/directives.ts'
+import { allowsFallback } from './allow-fallback.ts'
 import { type Head, readHead, type UserFiles } from './read-script.ts'
 import { bytesToRead, type JobTexts, textToRun } from './submitted-text.ts'
 import type { JobRequest, WorkbenchJob } from '../workbench-job.ts'
@@ -104,7 +105,7 @@ export class SubmittedScripts {
     }
     if (read.kind !== 'read') return undefined
     const head = read.head.subarray(0, HEAD_BYTES)
-    if (!isSlurm) return planElsewhere(head)
+    if (!isSlurm) return planElsewhere(head, allowsFallback(request.environment))
     const [limits, offered] = await Promise.all([userLimits.of(user), profiles.list(user)])
     return planOnSlurm(head, { ...request, script }, { cluster, limits, offered })
   }

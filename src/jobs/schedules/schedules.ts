@@ -46,7 +46,7 @@ const MAX_SCHEDULES = 100
 
 interface SchedulesDeps {
   readonly store: ScheduleStore
-  readonly jobs: Pick<Jobs, 'prepare' | 'submitJob'>
+  readonly jobs: Pick<Jobs, 'prepare' | 'requireRunnable' | 'submitJob'>
   readonly limits: Pick<Limits, 'of'>
   readonly keepEnvironment: KeepEnvironment
   /** Returns the minimum interval between runs in seconds; read each time. */
@@ -112,6 +112,7 @@ export class Schedules {
     if (earlier !== undefined) return earlier
     const asked = jobRequest(withReadersDefault(wish.request))
     const { job } = await this.#deps.jobs.prepare(user, asked)
+    await this.#deps.jobs.requireRunnable(job)
     const most = (await this.#deps.limits.of(user)).schedules ?? MAX_SCHEDULES
     const request = await this.#deps.keepEnvironment(user, asked, job)
     const first = await this.#firstTick(wish)

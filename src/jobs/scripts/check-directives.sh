@@ -7,6 +7,9 @@ case "$GIVEN_DIRECTIVES" in
     if [ -n "$(LC_ALL=C sed -n -e '1{/#!/d;}' -e '/^[[:space:]]*[^#[:space:]]/q' -e '/^#SBATCH/p' <"$text")" ]; then
       [ -z "$GIVEN_DIRECTIVES" ] ||
         give_up 126 "The #SBATCH lines of $1 were not applied, because your files did not respond at the submission. Run the job again."
+      if grep -qE '^#SBATCH(.*[[:blank:]])?(--array|-a)' -- "$text" && [ "${ATELIER_ALLOW_FALLBACK:-}" != yes ]; then
+        refuse_fallback "$1 asks for an array, but would run only once here."
+      fi
       warn "The #SBATCH lines of $1 have no effect on this job. They apply only on Slurm, if Atelier can read them at the submission."
     fi
     ;;

@@ -1,16 +1,12 @@
 # shellcheck shell=sh
 # Finds the Python environment of a job whose user has chosen no Python. Jobs and their previews share this file.
 # shellcheck disable=SC2034,SC2154
+. ./required-environment.sh
 . ../../environments/python/python-environment.sh
 . ../../environments/python/known-environments.sh
 
 # Set if the notebook, or the job's choice of a kernel, names `environment`.
 is_named=
-
-# Prints a text that has the name of the kernel as the notebook $1 has it.
-print_kernel() {
-  if [ -n "$GIVEN_KERNEL" ]; then printf '{"name": "%s"}\n' "$GIVEN_KERNEL"; else cat -- "$1" 2>/dev/null; fi
-}
 
 # Sets `environment` for the folder $1 and the notebook $2, which is empty for other jobs.
 find_job_environment() {
@@ -24,10 +20,13 @@ find_job_environment() {
   if [ -n "$2" ] && kernel_name "$environment" && print_kernel "$2" | grep -qF "\"$kernel\""; then is_named=yes; fi
 }
 
-# Warns of the environments that the search has skipped.
+# Sets `project_r` for the folder $1, to an empty text if that names no R.
+find_folder_r() { find_project_r "$1" || :; }
+
+# Reports the environments that the search has skipped.
 report_skipped() {
   report_untrusted
   if [ -n "$passed_over" ] && ! needs_rebuild "$passed_over"; then
-    warn "The environment $passed_over is not used, because it has no Python here or belongs to another account. Create it again, or choose a Python for the job."
+    tell "The environment $passed_over is not used, because it has no Python here or belongs to another account. Create it again."
   fi
 }

@@ -19,6 +19,7 @@ if [ ! -e "$1" ] && problem=$(atelier_explain_hidden_path "$1"); then give_up 12
 . ../../environments/lent-quarto.sh
 . ../../environments/lasting-commands.sh
 . ../../environments/repositories.sh
+. ../../ides/add-atelier-command.sh
 . ../../environments/r/shared-renv.sh
 . ./folder-environment.sh
 . ./schedule-environment.sh
@@ -77,10 +78,10 @@ enter_job_environment() {
   export PATH="${PATH:-/usr/local/bin:/usr/bin:/bin}"
   if [ -z "$GIVEN_R" ]; then
     if [ "$GIVEN_KIND" = python ]; then :
-    elif [ -n "$GIVEN_IS_SCHEDULED" ]; then report_other_r
-    else find_project_r "$PWD" || :
+    elif [ -n "$GIVEN_IS_SCHEDULED" ]; then require r report_other_r
+    else require r find_folder_r "$PWD"
     fi
-    enter_project_r "${ATELIER_DIRECTORY:+$ATELIER_DIRECTORY/bin}" "${2#kernel}"
+    require r enter_project_r "${ATELIER_DIRECTORY:+$ATELIER_DIRECTORY/bin}" "${2#kernel}"
   fi
   add_quarto
   environment=$GIVEN_ENVIRONMENT
@@ -89,17 +90,23 @@ enter_job_environment() {
     if [ "$2" = kernel ]; then find_job_environment "$PWD" "$1"; else find_job_environment "$PWD" ''; fi
     if [ "$2" != runner ]; then
       use_schedule_environment "$2"
-      report_skipped
+      # What a schedule keeps does not depend on the environments of its folder.
+      if [ -n "$GIVEN_KEPT_ENVIRONMENT" ]; then report_skipped; else require python report_skipped; fi
     fi
+    if [ "$2" = runner ] || [ -n "$GIVEN_KEPT_ENVIRONMENT" ]; then passed_over=; fi
   fi
   limit_borrowed_python "$2"
   if [ "$2" = kernel ]; then prepare_beside; else prepare_for_job "$1"; fi
+  if [ -n "$environment$passed_over" ]; then
+    if [ "$2" = runner ]; then report_lost_python_of_job; else require python report_lost_python_of_job; fi
+  fi
   if [ -n "$environment" ]; then enter_environment "$state"; else add_python_command; fi
   # A conda environment may bring an R, which must not hide that of the project.
   if [ -n "$project_r" ] && [ -n "$environment" ] && [ -x "$environment/bin/R" ]; then
     enter_project_r "${ATELIER_DIRECTORY:+$ATELIER_DIRECTORY/r}" ''
   fi
   lend_pip_module
-  activate_conda
+  require any activate_conda
+  add_atelier_command
   use_lasting_commands
 }

@@ -6,8 +6,12 @@ say() { printf 'atelier: %s\n' "$1" >&2; }
 # Says that the job differs from what was asked. The node stores such lines with the job: see job-warnings.ts.
 warn() { say "Warning: $1"; }
 
-# The programs that jobs share with sessions call this function when they fall back.
-tell() { warn "$1"; }
-
 # Ends a job that cannot start, with the message $2 and exit code 127 for a missing file or 126 for an unusable one.
 give_up() { say "$2"; exit "$1"; }
+
+# Ends a job that would run something else than was asked, for the reason $1, unless its user allows that (allow-fallback.ts).
+# $2 may name another way out.
+refuse_fallback() {
+  [ "${ATELIER_ALLOW_FALLBACK:-}" = yes ] || give_up 126 "$1 (${2:+$2 }To run the job anyway, add --allow-fallback.)"
+  warn "$1"
+}

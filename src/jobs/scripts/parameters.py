@@ -11,6 +11,7 @@ import ast
 import contextlib
 import json
 import math
+import os
 import re
 import sys
 from pathlib import Path
@@ -54,6 +55,12 @@ def fail(sentence: str) -> NoReturn:
 
 def warn(sentence: str) -> None:
     print(f"atelier: Warning: {sentence}", file=sys.stderr)
+
+
+def refuse_fallback(sentence: str) -> None:
+    if os.environ.get("ATELIER_ALLOW_FALLBACK") != "yes":
+        fail(f"{sentence} (To run the job anyway, add --allow-fallback.)")
+    warn(sentence)
 
 
 def literal(source: str | ast.expr | None) -> object:
@@ -232,6 +239,8 @@ def print_for_notebook(path: Path, given: dict[str, str]) -> None:
 
 def params_in(header: str) -> dict[str, str]:
     """Returns the `params` of a text in YAML, with their defaults as texts."""
+    if "params" not in header:
+        return {}
     import yaml
 
     def describe(default: object) -> str:
@@ -243,8 +252,8 @@ def params_in(header: str) -> dict[str, str]:
     return {name: describe(default) for name, default in params.items()}
 
 
-def print_report_parameters(path: Path, document: str, defaults: dict[str, Default]) -> None:
-    """Prints nothing for a Quarto document without parameters, because Quarto passes on any name."""
+def declared_in_report(path: Path, document: str, defaults: dict[str, Default]) -> dict[str, str]:
+    """Returns the parameters of a report with their defaults as texts."""
     is_quarto = path.suffix.lower() == ".qmd"
     settings = [
         folder / name for folder in reversed(path.parents) for name in ("_quarto.yml", "_quarto.yaml", "_metadata.yml")
@@ -257,8 +266,7 @@ def print_report_parameters(path: Path, document: str, defaults: dict[str, Defau
     }
     if is_quarto:
         declared.update({name: default.source for name, default in defaults.items()})
-    if declared or not is_quarto:
-        print_declared(declared)
+    return declared
 
 
 def print_for_report(path: Path, given: dict[str, str]) -> None:
@@ -269,12 +277,15 @@ def print_for_report(path: Path, given: dict[str, str]) -> None:
         )
     except SyntaxError:
         defaults = {}
-    if not given:
-        print_report_parameters(path, document, defaults)
+    declared = {} if given and given.keys() <= defaults.keys() else declared_in_report(path, document, defaults)
+    # Quarto passes on any name, and a document without parameters has no default that could take its place.
+    if not given and (declared or path.suffix.lower() != ".qmd"):
+        print_declared(declared)
     for name, text in given.items():
-        if name not in defaults:
-            known = ", ".join(defaults) or 'none in a cell with the tag "parameters"'
-            warn(f"The document has no parameter {name}. It has: {known}")
+        if not declared and not defaults:
+            warn(f'The document has no parameter {name}. It has: none in a cell with the tag "parameters"')
+        elif name not in defaults and name not in declared:
+            refuse_fallback(f"The document has no parameter {name}. It has: {', '.join(declared)}")
         try:
             print(f'"{name}": {as_yaml(name, text, defaults.get(name, Default(None)))}')
         except ValueError as right:

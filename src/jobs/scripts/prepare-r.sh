@@ -20,14 +20,36 @@ prepare_r() {
   case "$at/" in "$home"/*) export RENV_PROJECT="$at" R_PROFILE_USER="$at/renv/activate.R" ;; esac
 }
 
+has_r_startup_files() { [ -f "$1/.Rprofile" ] || [ -f "$1/.Renviron" ]; }
+
+# Gives the startup files of the project `r_start` to every R that this job starts.
+share_r_project() {
+  if [ -f "$r_start/.Renviron" ]; then export R_ENVIRON_USER="${R_ENVIRON_USER:-$r_start/.Renviron}"; fi
+  if [ -n "${R_PROFILE_USER:-}" ] || [ -z "${ATELIER_DIRECTORY:-}" ]; then return 0; fi
+  if printf %s "$GIVEN_PROJECT_PROFILE" >"$ATELIER_DIRECTORY/Rprofile"; then
+    export ATELIER_R_PROJECT="$r_start" R_PROFILE_USER="$ATELIER_DIRECTORY/Rprofile"
+  fi
+}
+
+# Sets `r_start` to the folder whose startup files R reads: the chosen one, or else the project around a folder without any.
+find_r_start() {
+  r_start=${ATELIER_R_START:-}
+  if [ -n "$r_start" ] || has_r_startup_files "$PWD"; then return 0; fi
+  if ! { find_above '*.Rproj' || find_above renv/activate.R; } || ! has_r_startup_files "$at"; then return 0; fi
+  if may_run "$at"; then
+    r_start=$at
+    share_r_project
+  else
+    refuse_fallback "R does not read the .Rprofile and .Renviron of the project $at, because other accounts can change them. To use them, choose that working directory."
+  fi
+}
+
 # Changes to the folder in which R starts, and prepares R. The job's own R code returns to ATELIER_R_FOLDER.
 enter_r_start() {
-  if [ -n "${ATELIER_R_START:-}" ]; then
+  find_r_start
+  if [ -n "$r_start" ]; then
     export ATELIER_R_FOLDER="$PWD"
-    cd -- "$ATELIER_R_START" 2>/dev/null || give_up 126 "R cannot start in $ATELIER_R_START, the folder in ATELIER_R_START."
-  elif { find_above '*.Rproj' || find_above renv/activate.R; } && [ "$at" != "$PWD" ]; then
-    if [ -f "$at/.Rprofile" ] || [ -f "$at/.Renviron" ]; then report=warn; else report=say; fi
-    "$report" "This job starts R in $PWD, without the .Rprofile and .Renviron of its project. To run it as RStudio does, choose the working directory $at."
+    cd -- "$r_start" 2>/dev/null || give_up 126 "R cannot start in $r_start, the folder in ATELIER_R_START."
   fi
   prepare_r
 }

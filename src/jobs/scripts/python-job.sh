@@ -17,7 +17,7 @@ follows_first_line() {
     return 1
   fi
   if [ -n "$GIVEN_KEPT_ENVIRONMENT" ]; then
-    warn "The first line of $1 now names $named, so this job does not use $GIVEN_KEPT_ENVIRONMENT. To accept that, run: $GIVEN_RENEW_COMMAND"
+    refuse_fallback "The first line of $1 now names $named, so this job does not use $GIVEN_KEPT_ENVIRONMENT. To accept that, run: $GIVEN_RENEW_COMMAND"
   fi
 }
 
@@ -37,9 +37,7 @@ if follows_first_line "$1"; then
 else
   enter_job_environment "$text" any
   record_programs python
-  if [ -z "$GIVEN_PYTHON" ] && grep -qs '^# /// script' -- "$text"; then
-    warn "Python ignores the packages that $1 declares. To use them, begin the file with: #!/usr/bin/env -S uv run --script"
-  fi
+  require_no_script_block "$1"
   program=$GIVEN_PYTHON argument=-u
   if [ -z "$program" ]; then
     for program in python3 python ''; do

@@ -25,7 +25,7 @@ if hold_text print_with_prefix "$GIVEN_R_PRELUDE"; then
   shift
   # R runs the last file that it gets. The first is for commandArgs() and process lists, with R's own way to write spaces.
   set -- "--file=$(printf %s "$file" | sed 's/ /~+~/g')" "$text" "$@"
-elif [ -n "${ATELIER_R_START:-}" ]; then
+elif [ -n "$r_start" ]; then
   give_up 126 "The job cannot copy its script, because ${TMPDIR:-/tmp} is full or read-only."
 fi
 

@@ -15,7 +15,7 @@ render_quarto() {
   elif [ "$engine" = knitr ] && command -v Rscript >/dev/null; then
     run Rscript "$scratch/render.R" "$document" "$scratch/params.yml" "$@" 8<&-
     set -- --execute-params "$scratch/params.yml"
-  elif [ "$engine" = jupyter ] && has_python_cells && command -v python3 >/dev/null; then
+  elif [ "$engine" = jupyter ] && has_cells python && command -v python3 >/dev/null; then
     python3 -I -c "$GIVEN_PARAMETERS" report "$document" "$@" >"$scratch/params.yml"
     set -- --execute-params "$scratch/params.yml"
   else
@@ -34,7 +34,7 @@ render_quarto() {
   run quarto render "$document" --no-cache --log "$scratch/log" "$@" 8<&- || {
     status=$?
     # Without any kernel for Python, Quarto names no engine either.
-    if [ "$engine" != knitr ] && has_python_cells; then explain_missing_packages "${parameter_count#0}"; fi
+    if [ "$engine" != knitr ] && has_cells python; then explain_missing_packages "${parameter_count#0}"; fi
     exit "$status"
   }
   keep_reports
@@ -42,8 +42,6 @@ render_quarto() {
     warn "Quarto has frozen the results of this job's parameters, so the project now shows them. To restore the defaults, run: quarto render $(quoted "$document")"
   fi
 }
-
-has_python_cells() { grep -qE '^[[:space:]]*```+ *\{python[ ,}]' -- "$document"; }
 
 # Refuses a changed document. A hidden copy would not do, because projects, links and listings know a document by its name.
 check_document() {
@@ -54,6 +52,7 @@ check_document() {
     refuse_changed "$document" 'Quarto can only render the file itself'
   fi
   exec 9<&-
+  text=$document
 }
 
 # Prints the engine that Quarto chooses for the document, such as knitr or jupyter.

@@ -13,6 +13,11 @@ local({
 
   warn <- function(...) message("atelier: Warning: ", ...)
 
+  refuse_fallback <- function(text) {
+    if (Sys.getenv("ATELIER_ALLOW_FALLBACK") != "yes") refuse(text, " (To run the job anyway, add --allow-fallback.)")
+    warn(text)
+  }
+
   # Reads YAML with all single values as text, because its own rules make 5e-8 a text, 010 eight, and the gene NO false.
   read_texts <- function(text) {
     tags <- c("int", "int#hex", "int#oct", "float#fix", "float#exp", "bool#yes", "bool#no")
@@ -106,9 +111,13 @@ local({
   }
 
   if (is_quarto) {
-    # Quarto decides whether an unknown name is an error. The project may declare more. R runs in the folder of the project.
-    of_project <- lapply(Sys.glob("_quarto.y*ml"), function(file) names(yaml::read_yaml(file, readLines.warn = FALSE)$params))
-    for (name in setdiff(unknown, unlist(of_project))) warn(no_such(name))
+    # The project and the folders above the document may declare more. R runs in the folder of the project.
+    folders <- Reduce(file.path, strsplit(dirname(document), "/")[[1]], accumulate = TRUE)
+    settings <- c(Sys.glob("_quarto.y*ml"), Filter(file.exists, file.path(folders, "_metadata.yml")))
+    of_project <- lapply(settings, function(file) names(yaml::read_yaml(file, readLines.warn = FALSE)$params))
+    # Without any declaration, there is no default that could take the place of a mistyped name.
+    report <- if (length(declared) + length(unlist(of_project)) > 0) refuse_fallback else warn
+    for (name in setdiff(unknown, unlist(of_project))) report(no_such(name))
     # Quarto has no dates or other R objects among its parameters.
     lines <- Map(names(texts), texts, f = function(name, text) {
       if (is.null(declared[[name]]) || !is.null(declared[[name]]$expr)) return(paste0(name, ": ", text))

@@ -47,6 +47,7 @@ enter_job_environment "$text" any
 prepare_results_folder "$document"
 stem=$(cd -P -- "${document%/*}/" && pwd)/$(basename -- "${document%.*}")
 find_quarto_project "$stem"
+export ATELIER_RESULT="${GIVEN_RESULTS_FOLDER:-${document%/*}}/${stem##*/}.$ATELIER_WORKBENCH_JOB_ID"
 scratch=$(mktemp -d)
 trap 'restore_figures || :; remove_copy; rm -rf -- "$scratch"' EXIT
 trap 'kill "${!:-}" 2>/dev/null || :; exit 143' HUP INT TERM

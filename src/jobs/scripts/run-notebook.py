@@ -128,12 +128,11 @@ class Kernels(KernelSpecManager):
         if KERNEL:
             fail(f"The kernel {KERNEL} is not on this server. {available}", 127)
         if usual not in there:
-            fail(f"The notebook requires the kernel {name}. {available}")
-        show(
-            sys.stderr,
-            f"atelier: Warning: The notebook's kernel {name} is not available, so this job uses {usual}. "
-            f"Choose a Python, or a kernel with --kernel. {available}\n",
-        )
+            fail(f"The notebook requires the kernel {name}. {available}", 126)
+        if os.environ.get("ATELIER_ALLOW_FALLBACK") != "yes":
+            advice = f"Choose one with --kernel. {available} (To run the job anyway, add --allow-fallback.)"
+            fail(f"The notebook's kernel {name} is not available. {advice}", 126)
+        show(sys.stderr, f"atelier: Warning: The notebook's kernel {name} is not available, so this job uses {usual}.\n")
         return usual
 
 
@@ -163,7 +162,15 @@ class Client(NotebookClient):
     def stop(self, execution):
         self.stopped = True
         self.shutdown_kernel = "immediate"
-        execution.cancel()
+        kernel = self.km.provisioner.pid
+        if not handles_stop(kernel):
+            execution.cancel()
+            return
+        # The notebook's own handler has as much time as that of a script. Its cell then ends the job.
+        self.on_cell(now=True)
+        # In a pod, only this process gets the signal.
+        if "KUBERNETES_SERVICE_HOST" in os.environ:
+            os.kill(kernel, signal.SIGTERM)
 
     async def async_execute_cell(self, cell, cell_index, *args, **options):
         self.cell = cell_index + 1
@@ -182,6 +189,8 @@ class Client(NotebookClient):
             if self.is_r() and status in range(128) and not self.stopped:
                 raise Quit(status) from None
             raise
+        if self.stopped:
+            raise Quit(None)
         self.on_cell()
         return done
 
@@ -206,6 +215,14 @@ class Client(NotebookClient):
         elif kind == "error" and not is_clean_exit(content["ename"], content["evalue"]):
             show(sys.stderr, "\n".join(content["traceback"]) + "\n")
         return super().process_message(msg, cell, cell_index)
+
+
+def handles_stop(pid):
+    """Returns whether a process has a handler for SIGTERM."""
+    with contextlib.suppress(OSError), open(f"/proc/{pid}/status") as status:
+        caught = next(line.split()[1] for line in status if line.startswith("SigCgt:"))
+        return bool(int(caught, 16) >> (signal.SIGTERM - 1) & 1)
+    return False
 
 
 def is_clean_exit(name, value):
@@ -379,6 +396,7 @@ def execute(path, text, prefix):
     if kernel_name == "python3" and MISSING:
         fail(f"The environment {MISSING} has no ipykernel. The dialog for a new job offers to add it.")
     target, mask = target_of(path, prefix)
+    os.environ["ATELIER_RESULT"] = re.sub(r"\.ipynb$", "", target)
     client = Client(
         notebook,
         kernels,

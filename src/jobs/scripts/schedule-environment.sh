@@ -10,7 +10,11 @@ use_kept_environment() {
   case "$environment" in
     # A container image, or the server after an upgrade, has another Python.
     "$home"/.virtualenvs/python3*)
-      warn "The environment $environment does not work here. Using your personal environment for this server."
+      if [ -n "$GIVEN_HAS_IMAGE${ATELIER_SITE_PYTHON:-}" ] || ! uses_language python; then
+        warn "The environment $environment does not work here. Using your personal environment for this server."
+      else
+        refuse_fallback "The environment $environment of this schedule does not work here. To switch to your current one, run: $GIVEN_RENEW_COMMAND"
+      fi
       find_personal_environment
       ;;
     *) give_up 127 "The Python environment of this schedule does not exist on this server: $environment. Create it again, or edit the schedule and choose another Python." ;;

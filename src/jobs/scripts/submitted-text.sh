@@ -40,12 +40,11 @@ was_touched() {
   return 1
 }
 
-# Ends the job because it cannot run the submitted text of the file $1, for the reason $2. A schedule names a file and no
-# text, so its job only warns.
+# Ends the job because it cannot run the submitted text of the file $1, for the reason $2.
 refuse_changed() {
   [ -n "$GIVEN_IS_SCHEDULED" ] ||
     give_up 126 "$1 has changed since the submission, and $2. Run the job again, and do not change the file until the job starts."
-  warn "$1 has changed while this job waited. The job runs the changed file."
+  refuse_fallback "$1 has changed while this job of a schedule waited."
 }
 
 # Ends a job without a submitted text if its file $1 has changed.

@@ -1,8 +1,9 @@
 import { z } from 'zod'
-import { type Job, JOB_STATUSES, type JobNetwork, type JobOutput, type JobUsage } from './job.ts'
+import { type Job, JOB_STATUSES, type JobNetwork, type JobUsage } from './job.ts'
 import { usageDetails } from './job-schemas.ts'
 import type { SignInStep } from './launcher.ts'
 import type { LauncherStatus } from './launcher-status.ts'
+import type { JoinedOutput } from './joined-output.ts'
 
 export const job = z.looseObject({
   id: z.string(),
@@ -29,7 +30,8 @@ export const jobNetwork = z.object({
 export const jobOutput = z.object({
   type: z.enum(['stdout', 'stderr', 'mixed']),
   output: z.string(),
-}) satisfies z.ZodType<JobOutput>
+  parts: z.array(z.int()).optional(),
+}) satisfies z.ZodType<JoinedOutput>
 
 /** A line of the usage stream. */
 export const jobUsage = z.object({

@@ -22,7 +22,10 @@ import { type QuotaOrder, quotaOrder, type QuotaProblems } from './user-quotas.t
 /** The query for a Launcher cluster: its name, `*` for all, or nothing for the default one. */
 const clusterQuery = z.object({ cluster: z.string().optional() })
 
-const outputQuery = z.object({ type: z.enum(OUTPUT_TYPES).default('both') })
+const outputQuery = z.object({
+  type: z.enum(OUTPUT_TYPES).default('both'),
+  joins: z.stringbool().default(false),
+})
 
 // Normalized, because a plugin in Go exits if a time is invalid.
 const knownNode = loadBalancerNode.extend({
@@ -170,8 +173,8 @@ function jobStreamRoutes({ router, jobs, log }: RouteDeps): void {
   })
   router.get('/jobs/:id/output', async (ctx) => {
     const { verbs, id } = jobs.at(ctx.params['id'] ?? '')
-    const { type } = parseInput(outputQuery, ctx.query)
-    sendLines(ctx, await verbs.output(userOf(ctx), id, type), log)
+    const wanted = parseInput(outputQuery, ctx.query)
+    sendLines(ctx, await verbs.output(userOf(ctx), id, wanted), log)
   })
 }
 

@@ -40,6 +40,7 @@ import { accountClient } from './accounts/account-routes.ts'
 import type { ServerAccounts } from './accounts/assignment.ts'
 import type { ServerImages } from './images/image-protocol.ts'
 import { imageClient } from './images/image-routes.ts'
+import { splitOutput } from './joined-output.ts'
 
 /** The address of the Launcher or a connection to it, and the user of the requests (default: `*`). */
 type LauncherClientOptions = {
@@ -189,8 +190,15 @@ export class LauncherClient implements Launcher, LauncherClusters {
     return this.#http.text(jobPath(id, `tail?bytes=${bytes}`), { user: this.#user })
   }
 
-  output(id: string, signal: AbortSignal, type: OutputType = 'both'): AsyncIterable<JobOutput> {
-    return this.#lines(jobPath(id, `output?type=${type}`), jobOutput, signal)
+  async *output(
+    id: string,
+    signal: AbortSignal,
+    type: OutputType = 'both',
+  ): AsyncIterable<JobOutput> {
+    const path = jobPath(id, `output?type=${type}&joins=true`)
+    for await (const message of this.#lines(path, jobOutput, signal)) {
+      for (const piece of splitOutput(message)) yield piece
+    }
   }
 
   watch(signal: AbortSignal): AsyncIterable<Job> {

@@ -6,7 +6,6 @@ import {
   type Job,
   type JobNetwork,
   type JobOperation,
-  type JobOutput,
   type JobPort,
   type JobQuery,
   type JobUsage,
@@ -14,7 +13,7 @@ import {
 } from './job.ts'
 import { EVENTS, type LiveStream, mapStream, StreamQueue } from './live-stream.ts'
 import { PLUGIN_ERROR, PluginError } from './plugin-error.ts'
-import { PluginOutput } from './plugin-output.ts'
+import { PluginOutput, type WantedOutput } from './plugin-output.ts'
 import type { PluginProcess } from './plugin-process.ts'
 import {
   clusterInfoRequest,
@@ -23,7 +22,8 @@ import {
   portsRequest,
   usageRequest,
 } from './plugin-requests.ts'
-import { type OutputType, RESPONSES } from './protocol.ts'
+import { RESPONSES } from './protocol.ts'
+import type { JoinedOutput } from './joined-output.ts'
 
 /** The operations on the jobs of one Launcher cluster, on behalf of a user. Throws the plugin's PluginErrors. */
 export class ClusterVerbs {
@@ -85,9 +85,9 @@ export class ClusterVerbs {
   }
 
   /** Streams the job's output from the beginning until the job ends. */
-  async output(user: User, id: string, type: OutputType): Promise<LiveStream<JobOutput>> {
+  async output(user: User, id: string, wanted: WantedOutput): Promise<LiveStream<JoinedOutput>> {
     await this.#jobs.get(user, id)
-    return this.#output.stream(await this.#jobs.own(user, id), type)
+    return this.#output.stream(await this.#jobs.own(user, id), wanted)
   }
 
   /**

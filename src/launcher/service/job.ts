@@ -248,6 +248,8 @@ export interface JobPort {
 export interface JobOutput {
   readonly type: 'stdout' | 'stderr' | 'mixed'
   readonly output: string
+  /** Set if the next piece follows at once. */
+  readonly hasMore?: true
 }
 
 /** Which memory was full: that of a job's own limit, or that of the server or of all jobs together. */

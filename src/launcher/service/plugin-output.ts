@@ -1,7 +1,7 @@
 import { runningTime } from '../../system/running-time.ts'
 import type { ClusterLog } from './cluster-log.ts'
 import { fromWholeCharacter } from './frames.ts'
-import type { JobOutput } from './job.ts'
+import type { JoinedOutput } from './joined-output.ts'
 import { type LiveStream, mapStream } from './live-stream.ts'
 import { PLUGIN_ERROR, PluginError } from './plugin-error.ts'
 import type { PluginProcess } from './plugin-process.ts'
@@ -14,6 +14,12 @@ const QUIET_AFTER = 500
 const MAX_READ_MS = 5_000
 /** A plugin that exits `times` in a row `within` these ms of a request for output gets no such request for `pause` ms. */
 const CRASHES = { times: 3, within: 5_000, pause: 300_000 }
+
+export interface WantedOutput {
+  readonly type: OutputType
+  /** Whether the reader understands joined pieces. */
+  readonly joins: boolean
+}
 
 interface PluginOutputDeps {
   readonly plugin: Pick<PluginProcess, 'connection' | 'isForeign' | 'outputForm' | 'onExit'>
@@ -36,9 +42,14 @@ export class PluginOutput {
   }
 
   /** Streams a job's output from the beginning until the job ends. Throws a PluginError. */
-  stream(job: RequestedJob, type: OutputType): LiveStream<JobOutput> {
-    return mapStream(this.#open(job, { type }), ({ output, outputType }): JobOutput | undefined =>
-      output === '' ? undefined : { type: outputType, output },
+  stream(job: RequestedJob, { type, joins }: WantedOutput): LiveStream<JoinedOutput> {
+    const isJoined = joins && !this.#deps.plugin.isForeign
+    return mapStream(
+      this.#open(job, { type, ...(isJoined && { joins: true }) }),
+      ({ output, outputType, parts }): JoinedOutput | undefined =>
+        output === ''
+          ? undefined
+          : { type: outputType, output, ...(isJoined && parts && { parts }) },
     )
   }
 

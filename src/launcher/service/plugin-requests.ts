@@ -106,14 +106,15 @@ export function outputRequest(
     type?: OutputType
     tailBytes?: number
     discard?: true | undefined
+    joins?: true
     form?: OutputForm
   } = {},
 ): PluginRequest {
-  const { type = 'both', tailBytes, discard, form = 'numbers' } = wanted
+  const { type = 'both', tailBytes, discard, joins, form = 'numbers' } = wanted
   const outputType = outputTypeIn(form, type)
   const fields = { messageType: REQUEST.output, ...ofJob(job), cancel: false, outputType }
   return tailBytes === undefined
-    ? { ...fields, acknowledged: 0 }
+    ? { ...fields, acknowledged: 0, ...(joins && { joins }) }
     : { ...fields, tailBytes, ...(discard && { discard }) }
 }
 
@@ -213,6 +214,8 @@ export const request = z.discriminatedUnion('messageType', [
     tailBytes: z.int().positive().optional(),
     /** Only for our own plugins: a node has stored this output, so the plugin may delete its copy. */
     discard: z.boolean().optional(),
+    /** Only for our own plugins: responses may have `parts`; see joined-output.ts. */
+    joins: z.boolean().optional(),
     /**
      * Atelier's extension: the number of responses read so far. 0 opens the stream. A plugin that responds with
      * `acknowledge` gets further acknowledgements and adapts its speed.
@@ -277,6 +280,11 @@ const KEEP_OUTPUT = 'keep-output:'
 /** Returns the tag that keeps the first `bytes` of each output stream of a job. Without it, only the end is kept. */
 export function keepOutputTag(bytes: number): string {
   return `${KEEP_OUTPUT}${bytes}`
+}
+
+/** Returns whether a Launcher job runs a Workbench job. Only their output is kept. */
+export function isWorkbenchJob({ tags }: { readonly tags: readonly string[] }): boolean {
+  return keptOutput(tags) > 0
 }
 
 /** Returns how many bytes from the beginning of each stream are kept for a job with these tags. */

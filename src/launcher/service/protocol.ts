@@ -112,6 +112,8 @@ export const RESPONSES = {
     output: text,
     outputType: z.enum(['stdout', 'stderr', 'mixed']).catch('mixed'),
     complete: flag,
+    /** Only from our own plugins; see joined-output.ts. */
+    parts: z.array(z.int()).optional().catch(undefined),
     /** Atelier's extension: the plugin waits for acknowledgements. */
     acknowledge: flag,
   }),

@@ -58,6 +58,7 @@ import { openHomes } from './users/open-homes.ts'
 import { pamService } from './users/pam-service.ts'
 import { quotas } from './users/quotas.ts'
 import { signIn } from './users/sign-in.ts'
+import { failingSchedules } from './sessions/failing-schedules.ts'
 import { olderWork } from './sessions/older-work.ts'
 import { umask } from './users/umask.ts'
 import { user } from './users/user.ts'
@@ -84,6 +85,7 @@ export const SUITE: readonly Check[] = [
   nodes,
   nodeHealth,
   olderWork,
+  failingSchedules,
   membership,
   address,
   http,

@@ -7,6 +7,7 @@ const LABELS = new Map([
   ['run', 'Start number'],
   ['byToken', 'API token'],
   ['bySession', 'From session'],
+  ['byJob', 'From job'],
   ['ide', 'IDE'],
 ])
 
@@ -15,6 +16,7 @@ const MEANS = new Map<string, string>(
     browser: 'a browser or a command on a server',
     token: 'an API token',
     session: 'the token of a session',
+    job: 'the token of a job',
     schedule: 'a schedule',
   } satisfies Record<Origin['means'], string>),
 )

@@ -54,6 +54,7 @@ async function fakeApi(t: Test, answer: HttpResponse) {
     const body = text === '' ? undefined : (JSON.parse(text) as Record<string, unknown>)
     const line = `${request.method} ${request.url}`
     const asked = { line, body, key: request.headers['idempotency-key'] }
+    if (line.startsWith('GET /api/v1/sessions/')) return void response.end('{}')
     requests.push(asked)
     const json = answer(asked, response)
     if (json !== undefined) response.end(JSON.stringify(json))
@@ -118,7 +119,7 @@ t.test('lists, shows, stops and reruns jobs', async (t) => {
   })
   const listed = await api.run('list', '--state', 'Pending', 'Running', '--all-users')
   t.match(listed.stdout, /^ID .*USER .*REASON\nj1 {2}ada .*Pending.*\nj1 /)
-  t.match(api.requests[0]?.line, /state=Pending%2CRunning/)
+  t.match(api.requests[0]?.line, /outcome=Pending%2CRunning/)
   t.match(api.requests[0]?.line, /user=\*/)
   t.equal(api.requests.length, 2)
   await api.run('list', '--limit', '1')
@@ -135,9 +136,10 @@ t.test('lists, shows, stops and reruns jobs', async (t) => {
 })
 
 t.test('forwards stdout and stderr of a job, and exits with its exit code', async (t) => {
+  let state: object = failed
   const api = await fakeApi(t, ({ line }, response) => {
     if (line === 'POST /api/v1/jobs') return job
-    if (!line.includes('/output/events')) return failed
+    if (!line.includes('/output/events')) return state
     response.write(`:\n\n${event('size', { lines: 1, bytes: 3, complete: false })}`)
     response.write(output(0, 'stdout', 'out\n'))
     response.end(output(4, 'stderr', 'err\n') + event('end', {}))
@@ -145,7 +147,10 @@ t.test('forwards stdout and stderr of a job, and exits with its exit code', asyn
   })
   const followed = await api.run('logs', '-f', 'j1')
   t.strictSame(followed, { code: 7, stdout: 'out\n', stderr: 'err\n' })
+  t.match(await api.run('logs', 'j1'), { stderr: 'err' }, 'an ended job has its whole output')
+  state = job
   const now = await api.run('logs', 'j1')
+  state = failed
   t.strictSame(
     now,
     { code: 0, stdout: 'out\n', stderr: '' },

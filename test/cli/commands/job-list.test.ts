@@ -16,7 +16,6 @@ t.test('a list that a filter has emptied does not look like a list without failu
   t.match(await cli.run('job', 'list', '--state', 'Failed'), {
     code: 0,
     stdout: /^No jobs match\.\n$/,
-    stderr: /exits with an error .* --failed/,
   })
   t.match(await cli.run('job', 'list', '--failed'), { stdout: /^No jobs match/, stderr: /^$/ })
   t.match(await cli.run('job', 'list'), { stdout: /Submit one/, stderr: /^$/ })

@@ -31,11 +31,12 @@ async function sentTexts(t: Test, token: string) {
     ATELIER_ADDRESS: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     ATELIER_TOKEN: token,
   }
-  const outcome = await new TestCli({ directory, environment }).run(
+  const outcome = await new TestCli({ environment }).run(
     'job',
     'submit',
     join(directory, 'a.sh'),
     '--id-only',
+    '--no-inherit',
   )
   t.strictSame(outcome, { code: 0, stdout: `${JOB.id}\n`, stderr: '' })
   return texts

@@ -84,6 +84,7 @@ t.test('stores every kind and state, and updates every changeable column', async
     warnings: ['Another kernel.'],
     tasks: [{ index: 1, state: 'Finished', exitCode: 0, reason: null }],
     desired: 'killed',
+    isStoppedByOwner: true,
     clusterJobId: '4711',
     state: 'Killed',
     reason: 'why\0',
@@ -319,9 +320,17 @@ t.test('filters the list of jobs', async (t) => {
   t.equal(await ids({ after }), '43210')
   t.equal(await ids({ states: ['Finished', 'Failed'] }), '21')
   await store.update('list-3', 1, { state: 'Finished', exitCode: 1 })
-  await store.update('list-4', 1, { state: 'Finished', exitCode: 143, desired: 'stopped' })
-  t.equal(await ids({ failed: true }), '32', 'failed, or ended with an error')
-  t.equal(await ids({ failed: false, states: ['Finished'] }), '41')
+  await store.update('list-4', 1, {
+    state: 'Finished',
+    exitCode: 143,
+    desired: 'stopped',
+    isStoppedByOwner: true,
+  })
+  await store.update('list-0', 1, { state: 'Killed' })
+  await store.update('list-1', 2, { state: 'Finished', exitCode: 143, desired: 'stopped' })
+  t.equal(await ids({ failed: true }), '3210', 'no success, and not stopped by the owner')
+  t.equal(await ids({ outcomes: ['Finished', 'Stopped'] }), '41')
+  t.equal(await ids({ failed: false, states: ['Finished'] }), '4')
   t.equal(await ids({ cluster: 'Slurm' }), '6420')
   t.equal(await ids({ node: 'l1' }), '210')
   t.equal(await ids({ schedule: 'weekly' }), '6')

@@ -111,30 +111,39 @@ t.test('a session of JupyterLab, from its start to its end', async (t) => {
   const token = await variable('ATELIER_TOKEN')
   const ask = async (method: string, path: string, bearer = token) => {
     const headers = { authorization: `Bearer ${bearer}`, 'content-type': 'application/json' }
-    const body = method === 'GET' ? {} : { body: '{"ide":"vscode"}' }
+    const body =
+      method === 'GET' ? {} : { body: method === 'PUT' ? '{"until":null}' : '{"ide":"vscode"}' }
     const response = await fetch(`${atelier.address}/api/v1${path}`, { method, headers, ...body })
     return response.status
   }
 
-  await t.test('the token of a session only allows reading and running jobs', async (t) => {
-    t.equal(await variable('ATELIER_ADDRESS'), atelier.address)
-    t.equal(await ask('GET', '/sessions'), 200)
-    t.equal(await ask('GET', '/jobs'), 200)
-    t.equal(await ask('GET', '/jobs?user=*'), 403, 'only jobs of its own user')
-    t.equal(await ask('POST', '/sessions'), 403)
-    t.equal(await ask('DELETE', `/sessions/${lab.id}`), 403)
-    t.equal(await ask('GET', '/tokens'), 403)
-    const wrong = `${token.slice(0, -2)}${token.endsWith('AA') ? 'BA' : 'AA'}`
-    t.equal(await ask('GET', '/jobs', wrong), 401)
-    await atelier.kill('node')
-    await until(async () => (await ask('GET', '/jobs').catch(() => 0)) === 200)
-    t.pass('the token is still valid after a restart of the node')
-    const output = await user.fetch(`/api/v1/sessions/${lab.id}/output`)
-    const reader = output.body?.getReader()
-    const log = Buffer.from((await reader?.read())?.value ?? []).toString()
-    await reader?.cancel()
-    t.notMatch(log, token, 'the output does not contain the token')
-  })
+  await t.test(
+    'the token of a session only allows reading, running jobs and keeping it',
+    async (t) => {
+      t.equal(await variable('ATELIER_ADDRESS'), atelier.address)
+      t.equal(await ask('GET', '/sessions'), 200)
+      t.equal(await ask('GET', '/jobs'), 200)
+      t.equal(await ask('GET', '/jobs?user=*'), 403, 'only jobs of its own user')
+      t.equal(await ask('POST', '/sessions'), 403)
+      t.equal(await ask('DELETE', `/sessions/${lab.id}`), 403)
+      t.equal(await ask('GET', '/tokens'), 403)
+      t.equal(await ask('PUT', `/sessions/${lab.id}/keep`), 200)
+      t.equal(await ask('PUT', '/sessions/another/keep'), 403)
+      const wrong = `${token.slice(0, -2)}${token.endsWith('AA') ? 'BA' : 'AA'}`
+      t.equal(await ask('GET', '/jobs', wrong), 401)
+      await atelier.kill('node')
+      await until(async () => (await ask('GET', '/jobs').catch(() => 0)) === 200)
+      t.pass('the token is still valid after a restart of the node')
+      const output = await user.fetch(`/api/v1/sessions/${lab.id}/output`)
+      const reader = output.body?.getReader()
+      const log = Buffer.from((await reader?.read())?.value ?? []).toString()
+      await reader?.cancel()
+      const environment = { ATELIER_ADDRESS: atelier.address, ATELIER_TOKEN: token }
+      const logs = await new TestCli({ environment }).run('session', 'logs', lab.id)
+      t.match(logs, { code: 0, stdout: /atelier: Using Python/ })
+      t.notMatch(log, token, 'the output does not contain the token')
+    },
+  )
 
   await t.test('a program in a terminal or a busy kernel keeps the session active', async (t) => {
     await configure('[sessions]\nidle_after_seconds = 1\nstop_idle_after_seconds = 0\n')

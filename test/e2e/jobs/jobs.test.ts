@@ -17,7 +17,7 @@ const drain = (node: string, verb = 'drain') =>
 
 t.test('a job runs the largest text that a caller can send, and warns while it runs', async (t) => {
   const script = await scripts.write('sent.sh', 'exit 1')
-  const text = `#SBATCH -n 2\nuntil [ -e ${script}.go ]; do sleep 0.2; done; exit 5\n`
+  const text = `#SBATCH --time=5\nuntil [ -e ${script}.go ]; do sleep 0.2; done; exit 5\n`
   const textBase64 = btoa(text.padEnd(512 * 1024, '#'))
   const { id } = await submit(user, { script, textBase64 })
   const warnings = await until(async () => (await jobNow(other, id)).warnings)

@@ -96,7 +96,7 @@ t.test('no line is dropped in silence', async (t) => {
   const long = `#SBATCH -n 1\n${'#'.repeat(HEAD_BYTES)}`.slice(0, HEAD_BYTES)
   t.strictSame(effects(planOf(long)), ['--ntasks=1 applied', '# refused'])
   t.strictSame(effects(planElsewhere(Buffer.from('#SBATCH -a 1-3\ncd\n#SBATCH -n 2'))?.changes), [
-    '--array=1-3 ignored',
+    '--array=1-3 refused',
   ])
 })
 

@@ -318,7 +318,8 @@ t.test('executes a notebook until a cell fails, and stores the outputs so far', 
     'print("never")',
   ])
   const ran = await run(t, 'notebook', { name: 'a b.ipynb', text })
-  const names = "['ATELIER_COMMANDS', 'ATELIER_DIRECTORY', 'ATELIER_WORKBENCH_JOB_ID']"
+  const names =
+    "['ATELIER_COMMANDS',\n 'ATELIER_DIRECTORY',\n 'ATELIER_RESULT',\n 'ATELIER_WORKBENCH_JOB_ID']"
   t.equal(ran.stdout, `${ran.directory}\n42\n${names}\n`)
   t.match(ran.stderr, /^oops$/m)
   t.match(ran.stderr, /ZeroDivisionError[^]*atelier: Cell 4 failed/)
@@ -359,7 +360,7 @@ t.test('explains why a notebook cannot run', async (t) => {
   const julia = notebook(['1'], { name: 'julia-1', language: 'julia' })
   const none = await run(t, 'notebook', { name: 'a.ipynb', text: julia })
   t.match(none, {
-    status: 1,
+    status: 126,
     stderr: /atelier: The notebook requires the kernel julia-1\. Available kernels: /,
   })
   const broken = await run(t, 'notebook', { name: 'b.ipynb', text: '{' })

@@ -48,7 +48,7 @@ async function tell(files: OutputFiles, printed: readonly JobOutput[], broken?: 
   try {
     for (const [place, piece] of printed.entries()) {
       const fresh = skip.take(piece.type, text.bytes(piece))
-      if (place !== broken?.after) await writer.append(piece.type, fresh)
+      if (place !== broken?.after) await writer.add(piece.type, fresh).flush()
       else return await breakOff(files, { writer, piece, fresh, broken })
     }
   } finally {
@@ -63,7 +63,7 @@ async function breakOff(
   const { writer, piece, fresh, broken } = deps
   if (broken.at === 'index') {
     const before = await sizeOf(files.lines)
-    await writer.append(piece.type, fresh)
+    await writer.add(piece.type, fresh).flush()
     // Keep none of the new index records, or a part of one.
     await truncate(files.lines, Math.min(await sizeOf(files.lines), before + (broken.part % 12)))
     return
@@ -162,7 +162,9 @@ t.test('finds a line of a long output by its number with the index', async (t) =
     const line = (number: number) => `line ${number} ${'.'.repeat(number % 60)}\n`
     for (let begin = 0; begin < 100_000; begin += 1000) {
       const lines = Array.from({ length: 1000 }, (_, place) => line(begin + place))
-      await writer.append(begin % 3000 === 0 ? 'stderr' : 'stdout', Buffer.from(lines.join('')))
+      await writer
+        .add(begin % 3000 === 0 ? 'stderr' : 'stdout', Buffer.from(lines.join('')))
+        .flush()
     }
     await writer.close()
     await reading(files, async (reader) => {
@@ -187,8 +189,8 @@ t.test('finds a line of a long output by its number with the index', async (t) =
 t.test('a line written by both streams has the type mixed', async (t) => {
   await withFiles(async (files) => {
     const writer = await OutputWriter.open(files)
-    await writer.append('stdout', Buffer.from('one\ntwo '))
-    await writer.append('stderr', Buffer.from('and three\nfour\n'))
+    await writer.add('stdout', Buffer.from('one\ntwo ')).flush()
+    await writer.add('stderr', Buffer.from('and three\nfour\n')).flush()
     await writer.close()
     await reading(files, async (reader) => {
       t.strictSame((await readLines(reader, 0, 10)).lines, [

@@ -16,7 +16,7 @@ async function store(files: OutputFiles, text: string): Promise<void> {
   const writer = await OutputWriter.open(files)
   // Write in pieces, like a running job.
   for (let at = 0; at < text.length; at += 1000) {
-    await writer.append('stdout', Buffer.from(text.slice(at, at + 1000)))
+    await writer.add('stdout', Buffer.from(text.slice(at, at + 1000))).flush()
   }
   await writer.close()
 }
@@ -85,7 +85,7 @@ t.test('a client that reconnects at its last position gets each byte once', asyn
       const writer = await OutputWriter.open(files)
       let isComplete = false
       const writing = (async () => {
-        for (const { type, output } of printed) await writer.append(type, Buffer.from(output))
+        for (const { type, output } of printed) await writer.add(type, Buffer.from(output)).flush()
         await writer.close()
         isComplete = true
       })()

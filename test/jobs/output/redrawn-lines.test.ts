@@ -54,11 +54,11 @@ t.test(
   async (t) => {
     await withFiles(async (files) => {
       const writer = await OutputWriter.open(files)
-      await writer.append('stdout', Buffer.from('begin\n'))
-      await writer.append('stderr', Buffer.from('a long first state of this line'))
+      await writer.add('stdout', Buffer.from('begin\n')).flush()
+      await writer.add('stderr', Buffer.from('a long first state of this line')).flush()
       for (let step = 0; step < 120_000; step += 1000) {
         const steps = Array.from({ length: 1000 }, (_, more) => `\rstep ${step + more} of 120000`)
-        await writer.append('stderr', Buffer.from(steps.join('')))
+        await writer.add('stderr', Buffer.from(steps.join(''))).flush()
         if (step % 20_000 !== 0) continue
         await reading(files, async (reader) => {
           const { lines, total } = await readLines(reader, 0, 200)
@@ -66,8 +66,8 @@ t.test(
           t.match(lines[1], { type: 'stderr', text: new RegExp(`^step ${step + 999} of 120000`) })
         })
       }
-      await writer.append('stderr', Buffer.from('\n'))
-      await writer.append('stdout', Buffer.from('accuracy 0.93\n'))
+      await writer.add('stderr', Buffer.from('\n')).flush()
+      await writer.add('stdout', Buffer.from('accuracy 0.93\n')).flush()
       await writer.close()
       await reading(files, async (reader) => {
         const { lines, total } = await readLines(reader, 0, 200)
@@ -122,13 +122,13 @@ t.test('each stream has its own lines, but a message can replace a progress bar'
 t.test('the outputs of release 0.1.0-early.1 keep their line numbers', async (t) => {
   await withFiles(async (files) => {
     const writer = await OutputWriter.open(files)
-    await writer.append('stderr', Buffer.from(`${'\rstep'.repeat(4000)}\nend\n`))
+    await writer.add('stderr', Buffer.from(`${'\rstep'.repeat(4000)}\nend\n`)).flush()
     await writer.close()
     // This release writes no record for the first line.
     const lines = await readFile(files.lines)
     await writeFile(files.lines, lines.subarray(12))
     const again = await OutputWriter.open(files)
-    await again.append('stderr', Buffer.from(`${'\rstep'.repeat(4000)}\nend\n`))
+    await again.add('stderr', Buffer.from(`${'\rstep'.repeat(4000)}\nend\n`)).flush()
     await again.close()
     await reading(files, async (reader) => {
       const { lines: read, total } = await readLines(reader, 0, 200)

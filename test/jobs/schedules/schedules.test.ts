@@ -54,6 +54,7 @@ function newSite() {
   const schedules = new Schedules({
     store: store as ScheduleStore,
     jobs: {
+      requireRunnable: async () => {},
       prepare: async () => (site.refusal ? Promise.reject(site.refusal) : ({ job: {} } as never)),
       async submitJob(...args) {
         const count = site.submitted.push(args)

@@ -132,9 +132,9 @@ await t.test('an environment of the server is not used, and one of the image is'
   await asUser('mkdir project; /usr/bin/python3 -m venv --without-pip project/.venv')
   const script = 'import sys; print(sys.prefix)'
   const refused = await image.run('project/prefix.py', script)
-  t.strictSame(refused.stdout, ['/opt/conda'])
+  t.equal(refused.job.exitCode, 126)
   t.match(
-    refused.job.warnings?.join(),
+    refused.job.reason,
     `${home}/project/.venv is not used, because it needs Python 3.11 in /usr/bin`,
   )
   await image.run('renew.sh', 'python3 -m venv --clear --without-pip project/.venv')
@@ -181,6 +181,8 @@ await t.test(
     )
     await dialog.getByRole('button', { name: 'Start session' }).click()
     await created
+    // The page would open the session itself, at the same time as this test.
+    await page.goto('about:blank')
     const { body } = await user.request<{ items: SessionResponse[] }>('GET', '/api/v1/sessions')
     const session = await user.untilState(
       body.items.find(({ ide }) => ide === 'rstudio')?.id ?? '',

@@ -101,7 +101,7 @@ t.test('a chosen environment of a pyproject.toml has the variables of its featur
   t.equal(await kernel.run(SHOW), wanted)
 })
 
-t.test('a job says so if pixi cannot activate its environment, and runs', async (t) => {
+t.test('a job runs without the activation of pixi only if that is allowed', async (t) => {
   const job = write(study, 'a.sh', 'echo "${MY_DATA-none} $CONDA_PREFIX"')
   const ran = `none ${study}/.pixi/envs/default\n`
   write(study, 'pixi.toml', `${TABLES}[broken`)
@@ -110,9 +110,11 @@ t.test('a job says so if pixi cannot activate its environment, and runs', async 
     broken,
     `The activation of ${study} is left out, because "pixi shell-hook --as-is" failed`,
   )
-  t.match(broken, ran)
+  t.notMatch(broken, ran)
   rmSync(installed)
-  const missing = await runJob(t, 'shell', home, job)
+  const missing = await runJob(t, 'shell', home, job, {
+    environment: { ATELIER_ALLOW_FALLBACK: 'yes' },
+  })
   t.match(missing, 'pixi is neither in PATH nor in ~/.pixi/bin')
   t.match(missing, ran)
 })

@@ -54,7 +54,10 @@ await t.test('the dialog adds ipykernel, and the list names what the session run
   const dialog = page.getByRole('dialog', { name: 'New session' })
   await dialog.getByRole('radio', { name: 'JupyterLab', exact: true }).focus()
   await page.keyboard.press('Space')
-  await dialog.getByText(/\(venv newer\) cannot run notebooks, because it has no ipy/).waitFor()
+  const offer = dialog.getByText(/\(venv newer\) cannot run notebooks, because it has no ipy/)
+  await offer.waitFor({ state: 'attached' })
+  // The list is folded on a machine with several Pythons.
+  if (await offer.isHidden()) await dialog.getByText('more Pythons need ipykernel').click()
   const automatic = dialog.getByRole('option', { name: /^Python.*, automatic$/, selected: true })
   t.match(await automatic.textContent(), /^Python 3\.\d+\.\d+ \(your environment\)/)
   await dialog.getByRole('textbox', { name: 'Folder' }).fill(join(home, 'newer'))

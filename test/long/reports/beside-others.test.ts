@@ -116,6 +116,7 @@ t.test('a Python report gets values with the types of their defaults', async (t)
   symlinkSync(PYTHON, project.path('.venv'))
   const { stderr } = await project.asJob('a.qmd', {
     args: ['zip=01234', 'alpha=5e-8', 'draft=no', 'regoin=North'],
+    environment: { ATELIER_ALLOW_FALLBACK: 'yes' },
   })
   t.strictSame(
     warningsIn(stderr),

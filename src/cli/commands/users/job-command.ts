@@ -1,5 +1,5 @@
 import { Argument, Command, InvalidArgumentError, Option } from 'commander'
-import { JOB_STATES } from '../../../jobs/workbench-job.ts'
+import { JOB_OUTCOMES } from '../../../jobs/job-outcome.ts'
 import { apiCommand } from '../../api-command.ts'
 import { CONNECT_HELP } from '../../client/connect.ts'
 import { withLocalServer } from '../../client/local-server.ts'
@@ -9,8 +9,9 @@ import {
   listJobs,
   runAgain,
   showJob,
-  stopJob,
+  stopJobs,
   submitJob,
+  waitForJobs,
   type ListOptions,
   type RunAgainOptions,
   type StopOptions,
@@ -21,12 +22,15 @@ import type { Options } from '../../client/job-clients.ts'
 import { idOnlyOption, withJobOptions, withTarget } from '../../options/job-options.ts'
 import { withResources } from '../../options/resource-flags.ts'
 import { webhookSecretCommand } from './webhook-command.ts'
+import { wordsOf } from '../../run-program.ts'
 
 export function jobCommand(context: CliContext): Command {
   const job = new Argument(
     '<job>',
     'the name of the job, its id, or the first 4 or more characters of its id',
   )
+
+  const jobs = new Argument('<job...>', `${job.description}; several are possible`)
 
   const submitLeaf = apiCommand('submit', {
     summary: 'run a file or an allowed command as a job',
@@ -60,8 +64,13 @@ export function jobCommand(context: CliContext): Command {
       '-f, --follow',
       'show the output until the job ends, and exit with its exit code (with --json, the output goes to standard error)',
     )
-    .action((file: string | undefined, args: readonly string[], options: Options & SubmitOptions) =>
-      submitJob(context, { file, args, options }),
+    .action(
+      (
+        file: string | undefined,
+        args: readonly string[],
+        options: Options & SubmitOptions,
+        called: Command,
+      ) => submitJob(context, { file, args, options, words: wordsOf(called) }),
     )
 
   const list = apiCommand('list', {
@@ -79,11 +88,12 @@ export function jobCommand(context: CliContext): Command {
     ],
   })
     .addOption(
-      new Option('--state <state...>', 'only jobs in this state; repeatable').choices(JOB_STATES),
+      new Option('--state <state...>', 'only jobs in this state; repeatable').choices(JOB_OUTCOMES),
     )
-    .option('--failed', 'only jobs that failed or ended with an error')
+    .option('--failed', 'only jobs that did not succeed, and that their owner has not stopped')
     .option('--all-users', 'jobs of all users, for administrators and roles')
     .option('--limit <number>', 'the maximum number of jobs', wholeNumber, 50)
+    .addOption(new Option('--all', 'list all jobs, without a limit').conflicts('limit'))
     .action((options: Options & ListOptions) => listJobs(context, options))
 
   const show = apiCommand('show', {
@@ -116,39 +126,48 @@ export function jobCommand(context: CliContext): Command {
       followLogs(context, id, options),
     )
 
+  const wait = apiCommand('wait', {
+    summary: 'wait until jobs have ended',
+    description:
+      'Waits until all of these jobs have ended, even across restarts of the server, and prints how they ended. It exits with 0 if all have succeeded. Otherwise it exits like "job logs --follow" for the first one that has not.',
+    examples: [['atelier job wait 4f0q 9x2k', 'in a script, before the next step']],
+  })
+    .addArgument(jobs)
+    .action((ids: string[], options: Options) => waitForJobs(context, ids, options))
+
   const stop = apiCommand('stop', {
-    summary: 'stop a job',
-    description: 'Stops a job with SIGTERM, or kills it. A waiting job is canceled.',
+    summary: 'stop jobs',
+    description: 'Stops jobs with SIGTERM, or kills them. A waiting job is canceled.',
     examples: [
       ['atelier job stop 4f0q2m8x1c7z', 'sends SIGTERM'],
       ['atelier job stop 4f0q2m8x1c7z --force', 'kills it at once'],
     ],
   })
-    .addArgument(job)
+    .addArgument(jobs)
     .option('--force', 'kill the job at once')
     .addOption(new Option('--task <index>', 'stop only this task of an array').conflicts('force'))
-    .action((id: string, options: Options & StopOptions) => stopJob(context, id, options))
+    .action((ids: string[], options: Options & StopOptions) => stopJobs(context, ids, options))
 
   const again = apiCommand('run-again', {
     summary: 'submit a job again',
     description: 'Submits a new job with the same file, arguments and variables.',
     examples: [['atelier job run-again 4f0q2m8x1c7z', 'prints the id of the new job']],
   })
-    .addArgument(job)
+    .addArgument(jobs)
     .option('--same-image', 'use the version of the image that the job had, not the current one')
     .addOption(idOnlyOption())
     .option(
       '-f, --follow',
       'show the output until the job ends, and exit with its exit code (with --json, the output goes to standard error)',
     )
-    .action((id: string, options: Options & RunAgainOptions) => runAgain(context, id, options))
+    .action((ids: string[], options: Options & RunAgainOptions) => runAgain(context, ids, options))
 
   const command = new Command('job')
     .summary('submit, list, follow and stop your jobs')
     .description(
       'Your jobs: scripts that run independently of sessions. Atelier keeps their output.',
     )
-  for (const each of [submit, list, show, logs, stop, again, webhookSecretCommand(context)]) {
+  for (const each of [submit, list, show, logs, wait, stop, again, webhookSecretCommand(context)]) {
     command.addCommand(each)
   }
   return command

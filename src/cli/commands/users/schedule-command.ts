@@ -19,6 +19,7 @@ import { idOnlyOption, withJobOptions, withTarget } from '../../options/job-opti
 import { parseCount } from '../../options/parse-count.ts'
 import { withResources } from '../../options/resource-flags.ts'
 import type { UserOption } from '../../options/user-option.ts'
+import { wordsOf } from '../../run-program.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
 
@@ -55,8 +56,13 @@ export function scheduleCommand(context: CliContext): Command {
       ),
     )
     .option('--paused', 'create the schedule paused')
-    .action((file: string | undefined, args: readonly string[], options: Options & CreateOptions) =>
-      createSchedule(context, { file, args, options }),
+    .action(
+      (
+        file: string | undefined,
+        args: readonly string[],
+        options: Options & CreateOptions,
+        called: Command,
+      ) => createSchedule(context, { file, args, options, words: wordsOf(called) }),
     )
 
   const list = apiCommand('list', {
@@ -80,6 +86,7 @@ export function scheduleCommand(context: CliContext): Command {
       examples: [['atelier schedule edit report --cron "0 7 * * *"', 'runs at 7:00 from now on']],
     }),
   )
+    .option('--no-allow-fallback', 'fail instead of running with a fallback')
     .option('--no-mail', 'send you no mail after each run')
     .option('--no-send-to', 'remove all readers and their files')
     .option('--no-send-file', 'send the readers no further files')

@@ -21,6 +21,10 @@ import {
 } from '../../session-actions.ts'
 import { withResources } from '../../options/resource-flags.ts'
 import { withFields } from '../../options/field-option.ts'
+import { CONNECT_HELP } from '../../client/connect.ts'
+import { withLocalServer } from '../../client/local-server.ts'
+import { describe } from '../../describe.ts'
+import { printSessionLog } from '../../session-logs.ts'
 
 export function sessionCommand(context: CliContext): Command {
   const session = new Argument(
@@ -169,12 +173,25 @@ export function sessionCommand(context: CliContext): Command {
     .addArgument(session)
     .action((wanted: string, options: Options) => showPorts(context, wanted, options))
 
+  const logs = describe(withLocalServer(new Command('logs')), {
+    summary: 'print the log of a session',
+    description:
+      'Prints what the IDE of a session has written since its start. Of a session that has failed, it prints the last lines.',
+    examples: [['atelier session logs thesis', 'the log so far']],
+  })
+    .addHelpText('after', CONNECT_HELP)
+    .addArgument(session)
+    .option('-f, --follow', 'continue until the session ends')
+    .action((wanted: string, options: Options & { follow?: boolean }) =>
+      printSessionLog(context, wanted, options),
+    )
+
   const command = new Command('session')
     .summary('list, start, open and stop your sessions')
     .description(
       'Your sessions on this machine, as on the home page. The account that runs Atelier needs no sign-in. After "atelier login", or with an API token in the environment, these commands work with any server.',
     )
-  for (const each of [list, show, start, open, keep, stop, restart, remove, ports])
+  for (const each of [list, show, start, open, keep, stop, restart, remove, ports, logs])
     command.addCommand(each)
   return command
 }

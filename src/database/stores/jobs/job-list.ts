@@ -2,6 +2,8 @@ import type { JobListQuery } from '../../../jobs/job-store.ts'
 import { JOB_END_STATE } from '../sessions/running-work-sql.ts'
 import { storableText } from '../../storable-text.ts'
 
+const WENT_WRONG = `(${JOB_END_STATE} in ('Failed', 'Stopped', 'Killed', 'Canceled') and is_stopped_by_owner is null)`
+
 interface Statement {
   readonly sql: string
   readonly values: readonly unknown[]
@@ -24,9 +26,8 @@ export function jobListStatement(query: JobListQuery): Statement {
     ...equal('node', query.node),
     ...equal('schedule', query.schedule),
     ...(query.states === undefined ? [] : [`state = any(${place(query.states)})`]),
-    ...(query.failed === undefined
-      ? []
-      : [`${JOB_END_STATE} ${query.failed ? '=' : '<>'} 'Failed'`]),
+    ...(query.outcomes === undefined ? [] : [`${JOB_END_STATE} = any(${place(query.outcomes)})`]),
+    ...(query.failed === undefined ? [] : [query.failed ? WENT_WRONG : `not ${WENT_WRONG}`]),
     ...(query.text === undefined ? [] : [holdsText(place(query.text.toLowerCase()))]),
     ...(query.createdFrom === undefined ? [] : [`created_at >= ${place(query.createdFrom)}`]),
     ...(query.createdBefore === undefined ? [] : [`created_at < ${place(query.createdBefore)}`]),

@@ -50,6 +50,7 @@ export function toJob(row: JobRow): WorkbenchJob {
     ...(row.failed_on != null && { failedOn: row.failed_on }),
     version: row.version,
     desired: row.desired,
+    ...(row.is_stopped_by_owner && { isStoppedByOwner: true }),
     state: row.state,
     reason: row.reason,
     ...(row.warnings != null && { warnings: row.warnings }),
@@ -79,6 +80,7 @@ function toNumber(text: string | null): number | null {
 
 const COLUMNS = {
   desired: 'desired',
+  isStoppedByOwner: 'is_stopped_by_owner',
   state: 'state',
   reason: 'reason',
   warnings: 'warnings',

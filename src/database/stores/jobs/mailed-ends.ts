@@ -1,5 +1,6 @@
 import type { MailedEnds } from '../../../jobs/mail/mail-ends.ts'
 import type { Database } from '../../connect.ts'
+import { findDoomedSchedules } from './doomed-schedules.ts'
 import { type JobRow, toJob } from './job-row.ts'
 import { LAST_JOBS, lastRunsOf, type RunColumns } from './schedule-runs.ts'
 import type { ScheduleLabel } from '../../../jobs/mail/job-mails.ts'
@@ -36,6 +37,7 @@ export function mailedEnds(database: Pick<Database, 'query'>): MailedEnds {
       )
       return rows.map((row) => ({ ...row, lastRuns: lastRunsOf(row) }))
     },
+    doomedSchedules: () => findDoomedSchedules(database, { onlyAfterUpgrade: true }),
     async markSchedule(id, mailedOutcome) {
       await database.query('update atelier.schedules set mailed_outcome = $2 where id = $1', [
         id,

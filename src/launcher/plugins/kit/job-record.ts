@@ -65,6 +65,8 @@ export const jobRecord = z.object({
   statusCode: z.string().nullish(),
   /** The name of the image in which a job of the local plugin runs. */
   image: z.string().optional(),
+  /** The id of the job after which the TMPDIR of a local job is named. Default: its own. */
+  temporaryOf: z.string().optional(),
   /** How many bytes at the beginning of each output the local plugin keeps, if a full disk has lowered that. */
   outputHeads: z.object({ stdout: z.int(), stderr: z.int() }).optional(),
   /** The processor time and the peak memory of a job that has ended, if a cgroup has recorded them. */

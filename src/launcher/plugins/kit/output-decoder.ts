@@ -1,3 +1,5 @@
+import { isUtf8 } from 'node:buffer'
+
 /** The characters of the bytes 0x80 to 0x9F in Windows-1252. Above, it is the same as Latin-1. */
 const WINDOWS_1252 = '€\u0081‚ƒ„…†‡ˆ‰Š‹Œ\u008dŽ\u008f\u0090‘’“”•–—˜™š›œ\u009džŸ'
 
@@ -26,6 +28,12 @@ const MAX_MOVE_LENGTH = 64
 export class OutputDecoder {
   #rest: Buffer = Buffer.alloc(0)
   #held = ''
+  readonly #onConverted: (() => void) | undefined
+
+  /** `onConverted` is called for bytes that are not UTF-8. */
+  constructor(onConverted?: () => void) {
+    this.#onConverted = onConverted
+  }
 
   /** Returns the text of these bytes, up to the last whole character. */
   write(bytes: Buffer): string {
@@ -37,15 +45,21 @@ export class OutputDecoder {
       break
     }
     this.#rest = Buffer.from(all.subarray(end))
-    return this.#redrawn(decoded(all.subarray(0, end)))
+    return this.#redrawn(this.#decoded(all.subarray(0, end)))
   }
 
   /** Returns what remains if there are no more bytes. */
   end(): string {
-    const rest = this.#held + decoded(this.#rest)
+    const rest = this.#held + this.#decoded(this.#rest)
     this.#rest = Buffer.alloc(0)
     this.#held = ''
     return rest
+  }
+
+  #decoded(bytes: Buffer): string {
+    if (isUtf8(bytes)) return bytes.toString('utf8')
+    this.#onConverted?.()
+    return converted(bytes)
   }
 
   #redrawn(added: string): string {
@@ -58,9 +72,7 @@ export class OutputDecoder {
   }
 }
 
-function decoded(bytes: Buffer): string {
-  const text = bytes.toString('utf8')
-  if (!text.includes('\ufffd')) return text
+function converted(bytes: Buffer): string {
   const valid = Buffer.allocUnsafe(3 * bytes.length)
   let end = 0
   for (let place = 0; place < bytes.length;) {

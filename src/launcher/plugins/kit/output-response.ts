@@ -1,4 +1,4 @@
-import type { RequestOf } from '../../service/plugin-requests.ts'
+import { isWorkbenchJob, type RequestOf } from '../../service/plugin-requests.ts'
 import { RESPONSE } from '../../service/protocol.ts'
 import type { ResponseWriter } from './responses.ts'
 
@@ -11,6 +11,10 @@ const PIECE = 65_536
  * that is too far ahead.
  */
 const MAX_UNACKNOWLEDGED = 32
+
+/** The last line on stderr, which the node stores as a warning of the job. */
+const CONVERTED =
+  '\natelier: Warning: The standard output was not UTF-8, and was converted from Windows-1252. Write other bytes to a file.\n'
 
 /** Sends the output that a request asks for, which may take as long as the job runs. Throws PluginError. */
 export interface OutputSource {
@@ -33,7 +37,12 @@ export class OutputStreams {
     if (request.cancel) return this.#open.get(requestId)?.close()
     if (acknowledged) return this.#open.get(requestId)?.acknowledge(acknowledged)
     const isPaced = acknowledged !== undefined
-    const answer = new OutputResponse({ responses: this.#responses, requestId, isPaced })
+    const answer = new OutputResponse({
+      responses: this.#responses,
+      requestId,
+      isPaced,
+      joins: request.joins,
+    })
     this.#open.set(requestId, answer)
     await this.#source.send(request, answer).finally(() => this.#open.delete(requestId))
   }
@@ -51,6 +60,11 @@ export class OutputResponse {
   readonly #responses: ResponseWriter
   readonly #requestId: number
   readonly #isPaced: boolean
+  readonly #joins: boolean
+  /** The pieces that wait for `flush`. Neighbours have different types. */
+  #joined: { readonly type: OutputType; text: string }[] = []
+  #joinedLength = 0
+  #isConverted = false
   readonly #closing = new AbortController()
   #seqId = 0
   #acknowledged = 0
@@ -58,10 +72,16 @@ export class OutputResponse {
   readonly #waiting: (() => void)[] = []
 
   /** With `isPaced`, it waits for a slow Launcher. */
-  constructor(deps: { responses: ResponseWriter; requestId: number; isPaced: boolean }) {
+  constructor(deps: {
+    responses: ResponseWriter
+    requestId: number
+    isPaced: boolean
+    joins?: boolean | undefined
+  }) {
     this.#responses = deps.responses
     this.#requestId = deps.requestId
     this.#isPaced = deps.isPaced
+    this.#joins = deps.joins ?? false
   }
 
   /** Aborted when the stream is closed. */
@@ -86,8 +106,33 @@ export class OutputResponse {
     }
   }
 
+  /** Like `send`, but it may hold the text until `flush`, to send many short pieces in one response. */
+  async add(type: OutputType, text: string): Promise<void> {
+    if (this.#joinedLength + text.length > PIECE) await this.flush()
+    if (!this.#joins || text.length > PIECE) return this.send(type, text)
+    const last = this.#joined.at(-1)
+    if (last?.type === type) last.text += text
+    else if (text !== '') this.#joined.push({ type, text })
+    this.#joinedLength += text.length
+  }
+
+  async flush(): Promise<void> {
+    const texts = this.#joined.map(({ text }) => text)
+    const [first] = this.#joined
+    this.#joined = []
+    this.#joinedLength = 0
+    const parts = texts.length > 1 ? texts.map(({ length }) => length) : undefined
+    if (first) await this.#sendPiece(first.type, texts.join(''), false, parts)
+  }
+
+  /** Returns the callback for the decoder of an output. Users redirect the stdout of Workbench jobs, and must learn of a change. */
+  onConverted(job: { readonly tags: readonly string[] }, type: OutputType): () => void {
+    return () => void (this.#isConverted ||= type === 'stdout' && isWorkbenchJob(job))
+  }
+
   /** Ends the stream, unless it is closed. */
   async complete(): Promise<void> {
+    if (this.#isConverted && !this.signal.aborted) await this.send('stderr', CONVERTED)
     if (!this.signal.aborted) await this.#sendPiece('mixed', '', true)
   }
 
@@ -95,7 +140,12 @@ export class OutputResponse {
     for (const resume of this.#waiting.splice(0)) resume()
   }
 
-  async #sendPiece(outputType: string, output: string, complete: boolean): Promise<void> {
+  async #sendPiece(
+    outputType: string,
+    output: string,
+    complete: boolean,
+    parts?: readonly number[],
+  ): Promise<void> {
     while (this.#isPaced && this.#seqId - this.#acknowledged >= MAX_UNACKNOWLEDGED) {
       if (this.signal.aborted) return
       await new Promise<void>((resolve) => this.#waiting.push(resolve))
@@ -104,6 +154,7 @@ export class OutputResponse {
       messageType: RESPONSE.output,
       seqId: this.#seqId++,
       ...(this.#isPaced && { acknowledge: true }),
+      ...(parts && { parts }),
     }
     await this.#responses.send(this.#requestId, { ...fields, output, outputType, complete })
   }

@@ -40,8 +40,12 @@ if [ ! -e "$1" ] && ATELIER_LINE=$(atelier_explain_hidden_path "$1"); then ateli
 atelier_require_directory "$1"
 printf 'prepared\n\n' >&3 2>/dev/null
 atelier_start "$1"
-# The account creates the folder itself, because PAM may have given it another /tmp.
-if [ -z "${TMPDIR:-}" ] && mkdir -m 700 -- "$GIVEN_TEMPORARY" 2>/dev/null; then export TMPDIR="$GIVEN_TEMPORARY"; fi
+# The account creates the folder itself, because PAM may have given it another /tmp. Another of its jobs may have done so.
+if [ -z "${TMPDIR:-}" ]; then
+  mkdir -m 700 -- "$GIVEN_TEMPORARY" 2>/dev/null
+  if [ -O "$GIVEN_TEMPORARY" ] && [ ! -L "$GIVEN_TEMPORARY" ]; then export TMPDIR="$GIVEN_TEMPORARY"; fi
+fi
+eval "$GIVEN_AFTER_LOGIN"
 each unset ATELIER_ENV_
 each unset ATELIER_IMAGE_ENV_
 unset ATELIER_LOGIN_COUNT ATELIER_ENV_COUNT ATELIER_IMAGE_ENV_COUNT ATELIER_TOTAL ATELIER_INDEX

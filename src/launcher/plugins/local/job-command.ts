@@ -66,6 +66,8 @@ export function jobCommand(job: {
   readonly command: Command
   /** The folder that the job creates as its TMPDIR, unless it has one. */
   readonly temporary?: string | undefined
+  /** Shell commands that run as the account after its login. */
+  readonly afterLogin?: string
   /** The oom_score_adj of its processes. Default: that of the plugin. */
   readonly oomScore?: number
   /** Default `plain`. */
@@ -101,6 +103,7 @@ export function jobCommand(job: {
       [OOM_VARIABLE]: String(job.oomScore ?? ''),
       [SCRIPT_VARIABLE]: withValues(BECOME_JOB, {
         GIVEN_CHECK_HOME: CHECK_HOME,
+        GIVEN_AFTER_LOGIN: job.afterLogin ?? '',
         GIVEN_TEMPORARY: job.temporary ?? '',
         ...startValues({ umask, keepsPath: image !== undefined }),
       }),

@@ -7,7 +7,6 @@ import type { Account } from '../../../system/accounts/accounts.ts'
 import { bytesAboveReserve } from '../../../system/files/disk-reserve.ts'
 import { invalidRequest } from '../../service/plugin-error.ts'
 import { MAX_SOCKET_PATH_BYTES } from '../../service/unix-socket.ts'
-import { removeTemporaryFolder } from './temporary-folder.ts'
 
 /** Output files longer than this, in bytes, are trimmed. */
 export const MAX_OUTPUT_BYTES = 8 * 1_048_576
@@ -201,10 +200,9 @@ export class PrivateDirectories {
 
   /**
    * Removes the directory with rm(1), because symbolic links created during the removal cannot mislead it, unlike
-   * node:fs. Throws if this takes more than 5 s. Also begins to remove the job's TMPDIR.
+   * node:fs. Throws if this takes more than 5 s.
    */
   async remove(id: string): Promise<void> {
-    removeTemporaryFolder(id)
     await promisify(execFile)('rm', ['-rf', '--', this.path(id)], LIMIT)
   }
 }

@@ -43,11 +43,15 @@ async function follow(
   const { signal } = response
   const followers = new Map<OutputType, OutputFollower>()
   try {
-    for (const type of types) followers.set(type, await OutputFollower.open(job[type]))
+    for (const type of types)
+      followers.set(
+        type,
+        await OutputFollower.open(job[type], response.onConverted(job.record, type)),
+      )
     const send = async (type: OutputType, end: number) => {
       for await (const text of followers.get(type)?.read(end) ?? []) {
         if (signal.aborted) return
-        await response.send(type, text)
+        await response.add(type, text)
       }
     }
     const order = types.length > 1 ? job.readOrder() : undefined
@@ -62,8 +66,9 @@ async function follow(
       }
       for (const type of types) await send(type, sizes[type])
       if (ended && !signal.aborted) {
-        for (const [type, follower] of followers) await response.send(type, follower.rest())
+        for (const [type, follower] of followers) await response.add(type, follower.rest())
       }
+      await response.flush()
       if (!ended) await delay(CHECK_EVERY, undefined, { signal }).catch(() => {})
     }
   } finally {
@@ -88,19 +93,24 @@ const CHUNK = 65_536
 export class OutputFollower {
   readonly #output: OutputFile
   readonly #file: FileHandle
-  #decoder = new OutputDecoder()
+  readonly #onConverted: (() => void) | undefined
+  #decoder: OutputDecoder
   #position = 0
+  /** The bytes from the position on that are already read. A job may switch its output after each line. */
+  #ahead: Buffer = Buffer.alloc(0)
   #generation: number
 
-  private constructor(output: OutputFile, file: FileHandle) {
+  private constructor(output: OutputFile, file: FileHandle, onConverted?: () => void) {
+    this.#onConverted = onConverted
+    this.#decoder = new OutputDecoder(onConverted)
     this.#output = output
     this.#file = file
     this.#generation = output.generation
   }
 
   /** Opens the output at its beginning. Call `close` afterwards. Throws ENOENT if the output does not exist. */
-  static async open(output: OutputFile): Promise<OutputFollower> {
-    return new OutputFollower(output, await open(output.path))
+  static async open(output: OutputFile, onConverted?: () => void): Promise<OutputFollower> {
+    return new OutputFollower(output, await open(output.path), onConverted)
   }
 
   /** Yields new output up to the offset `end`, and ends when there is no more at the moment. */
@@ -111,13 +121,11 @@ export class OutputFollower {
         this.#generation = this.#output.generation
         yield TRUNCATED
       }
-      const { start, head, generation } = this.#output
-      const isBeforeGap = this.#position < head && start > head
-      const length = Math.min(CHUNK, (isBeforeGap ? Math.min(head, end) : end) - this.#position)
-      const bytes = await readAt(this.#file, this.#position, Math.max(0, length))
-      // Reads again if the file was trimmed at the same time.
-      if (this.#output.start !== start || this.#output.generation !== generation) continue
+      if (this.#position >= end) return
+      if (this.#ahead.length === 0 && !(await this.#readAhead())) continue
+      const bytes = this.#ahead.subarray(0, Math.min(this.#ahead.length, end - this.#position))
       if (bytes.length === 0) return
+      this.#ahead = this.#ahead.subarray(bytes.length)
       this.#position += bytes.length
       const text = this.#decoder.write(bytes)
       if (text !== '') yield text
@@ -133,9 +141,21 @@ export class OutputFollower {
     await this.#file.close()
   }
 
+  /** Returns false if the file was trimmed at the same time. */
+  async #readAhead(): Promise<boolean> {
+    const { start, head, generation } = this.#output
+    const isBeforeGap = this.#position < head && start > head
+    const length = isBeforeGap ? Math.min(CHUNK, head - this.#position) : CHUNK
+    const bytes = await readAt(this.#file, this.#position, length)
+    if (this.#output.start !== start || this.#output.generation !== generation) return false
+    this.#ahead = bytes
+    return true
+  }
+
   #moveTo(position: number): void {
+    this.#ahead = Buffer.alloc(0)
     this.#position = position
-    this.#decoder = new OutputDecoder()
+    this.#decoder = new OutputDecoder(this.#onConverted)
   }
 
   #lostItsPosition(): boolean {

@@ -3,7 +3,7 @@ import { errorMessage } from '../../../errors.ts'
 import type { Log } from '../../../log.ts'
 import { withoutGpus } from '../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
-import { keptOutput, type SubmittedJob } from '../../service/plugin-requests.ts'
+import { isWorkbenchJob, type SubmittedJob } from '../../service/plugin-requests.ts'
 import type { GpuAssignments } from './gpus/assignments.ts'
 import { findJobImage, type ImageSettings } from './images/job-image.ts'
 import type { JobCgroups } from './job-cgroups.ts'
@@ -26,7 +26,8 @@ import { oomScore, oomVariable } from './oom-scores.ts'
 import { drainKind } from './output-drain.ts'
 import type { PamSessions } from './pam-sessions.ts'
 import { unenforcedMessage, withDefaultMemory, withRoomForIde } from './enforcement.ts'
-import { temporaryFolder } from './temporary-folder.ts'
+import { temporaryFolder, type TemporaryFolders } from './temporary-folder.ts'
+import { tellLimits } from './tool-limits.ts'
 
 /** A short id in lower case, because it is part of a socket's path. */
 const newId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12)
@@ -52,6 +53,7 @@ export interface JobStartDeps {
 
 interface JobSubmissionDeps extends JobStartDeps {
   readonly places: JobPlaces
+  readonly temporary: TemporaryFolders
   readonly add: (place: JobPlace, record: JobRecord) => LocalJob
   readonly forget: (id: string) => void
 }
@@ -84,6 +86,7 @@ export class JobSubmission {
       ...newRecord(id, { ...submitted, resourceLimits }, account),
       ...(image && { image: image.name }),
     }
+    const temporaryOf = this.#deps.temporary.join(record)
     const owner = ownUid === 0 ? account : null
     const score = oomScore(submitted.tags)
     const command = (enforcement: Enforcement) =>
@@ -94,10 +97,12 @@ export class JobSubmission {
         login: this.#deps.sessions.login,
         workingDirectory: submitted.workingDirectory || account.home,
         oomScore: score,
-        temporary: temporaryFolder(id),
+        temporary: temporaryFolder(temporaryOf),
+        // A session would pass these limits on to all that its user submits with sbatch.
+        afterLogin: isWorkbenchJob(submitted) ? tellLimits(limits) : '',
         image: image && { ...image, paths: [...image.paths, account.home, directories.path(id)] },
         // The output of sessions is only read if something fails.
-        drain: drainKind({ needsOrder: keptOutput(submitted.tags) > 0 }),
+        drain: drainKind({ needsOrder: isWorkbenchJob(submitted) }),
         command: {
           ...program,
           environment: jobEnvironment(submitted, {
@@ -113,7 +118,7 @@ export class JobSubmission {
     let directory: JobDirectory | undefined
     try {
       directories.create(id, owner && { ...owner, serverGid: accounts.serverGid })
-      directory = JobDirectory.create(place.path, record, owner)
+      directory = JobDirectory.create(place.path, { ...record, temporaryOf }, owner)
       directory.provideInput(submitted.stdin, owner)
       directory.join(unit?.folders() ?? [], unit?.stoppingFile)
       const enforcement = this.#enforce(id, limits, { hasDefaultMemory })
@@ -123,7 +128,7 @@ export class JobSubmission {
       const statusMessage = unenforcedMessage(enforcement.remaining)
       const { runtimeConfig, ...start } = command(enforcement)
       if (runtimeConfig) directory.configureRuntime(runtimeConfig)
-      const job = this.#deps.add(place, { ...record, statusMessage })
+      const job = this.#deps.add(place, { ...record, temporaryOf, statusMessage })
       await job.start(start)
       return job
     } catch (error) {
@@ -139,6 +144,7 @@ export class JobSubmission {
     cgroups.remove(directory?.readCgroups() ?? [])
     tracking.remove(directory?.readTracking())
     directory?.remove()
+    this.#deps.temporary.release(id)
     await place.directories.remove(id)
   }
 

@@ -18,6 +18,7 @@ import { UserScopes } from './user-scopes.ts'
 import { ScratchLock } from '../kit/scratch-lock.ts'
 import { ProcessTable } from '../kit/process-table.ts'
 import { bootId, type Process } from '../kit/processes.ts'
+import { TemporaryFolders } from './temporary-folder.ts'
 
 /** The time between two rounds of checks, in ms. */
 const CHECK_EVERY = 250
@@ -46,6 +47,7 @@ export class LocalJobs {
   readonly #bootId = bootId()
   readonly #table = new ProcessTable()
   readonly #orphans: Orphans
+  readonly #temporary = new TemporaryFolders()
   readonly #submission: JobSubmission
   /** The ids of jobs with unreadable records. Their processes are left alone. */
   readonly #unreadable = new Set<string>()
@@ -65,6 +67,7 @@ export class LocalJobs {
     this.#submission = new JobSubmission({
       ...options,
       places: this.#places,
+      temporary: this.#temporary,
       add: (place, record) => this.#add(place, record),
       forget: (id) => this.#jobs.delete(id),
     })
@@ -112,6 +115,7 @@ export class LocalJobs {
   // A directory that belongs to an account may resist removal. This must not stop the recovery of other jobs.
   async #clear(id: string, place: JobPlace): Promise<void> {
     try {
+      this.#temporary.release(id)
       await place.directories.remove(id)
     } catch (error) {
       this.#deps.log.warn({ err: error, job: id }, 'Cannot clean up after a job')
@@ -201,11 +205,13 @@ export class LocalJobs {
       onChange: (changed) => this.#listeners.forEach((listener) => listener(changed)),
       cleanUp: async () => {
         await this.#deps.sessions.close(directory.path)
+        this.#temporary.release(record.id)
         await place.directories.remove(record.id)
       },
     })
     this.#jobs.set(record.id, job)
     this.#placeOf.set(job, place)
+    if (!job.hasEnded) this.#temporary.hold(record)
     return job
   }
 
@@ -229,6 +235,7 @@ export class LocalJobs {
       // Removes the job as if it had never been submitted, so that a repeated submission with the same key starts it.
       this.#jobs.delete(id)
       job.withdraw()
+      this.#temporary.release(id)
       await this.#place(job).directories.remove(id)
       this.#deps.log.info({ job: id }, 'Discarded a job that had not started')
     } catch (error) {

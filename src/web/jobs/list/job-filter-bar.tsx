@@ -1,5 +1,5 @@
 import type { ReactNode, RefObject } from 'react'
-import { JOB_STATES } from '../../../jobs/workbench-job.ts'
+import { JOB_OUTCOMES } from '../../../jobs/job-outcome.ts'
 import tools from '../../list/list-tools.module.css'
 import { SearchField } from '../../list/search-field.tsx'
 import { ValueSelect } from '../../shell/value-select.tsx'
@@ -9,7 +9,7 @@ const STATES = [
   { value: null, label: 'Any state' },
   { value: 'running', label: 'Not ended' },
   { value: 'ended', label: 'Ended' },
-  ...JOB_STATES.map((state) => ({ value: state, label: state })),
+  ...JOB_OUTCOMES.map((state) => ({ value: state, label: state })),
 ] as const
 const TIMES = [
   { value: null, label: 'Any time' },

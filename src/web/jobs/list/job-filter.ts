@@ -1,7 +1,8 @@
+import { JOB_OUTCOMES } from '../../../jobs/job-outcome.ts'
 import { isFinalJob, JOB_STATES, type JobState } from '../../../jobs/workbench-job.ts'
 
 /** The values of the state filter: all that have not ended, all that have, or one state. */
-export const STATE_FILTERS = ['running', 'ended', ...JOB_STATES] as const
+export const STATE_FILTERS = ['running', 'ended', ...JOB_OUTCOMES] as const
 
 /** The time spans of the list, in days. */
 export const AGES = [1, 7, 30] as const
@@ -80,8 +81,9 @@ export function listQueries(
     if (wanted.length === 0) return null
     return queryOf({
       state: wanted.join(','),
-      // A job whose command ended with an error is Finished for the Launcher, but failed for its owner.
-      failed: state === 'Failed' ? 'true' : state === 'Finished' ? 'false' : null,
+      // In the API, every job with an exit code is Finished.
+      outcome: state === 'Finished' || state === 'Stopped' ? state : null,
+      failed: state === 'Failed' ? 'true' : null,
       q: text.trim() === '' ? null : text.trim(),
       cluster,
       schedule,
@@ -96,8 +98,8 @@ export function listQueries(
 function statesOf(state: JobFilter['state']): readonly JobState[] {
   if (state === null) return JOB_STATES
   if (state === 'running') return LIVING
-  if (state === 'ended') return ENDED
-  if (state === 'Failed') return ['Finished', 'Failed']
+  if (state === 'ended' || state === 'Failed') return ENDED
+  if (state === 'Stopped') return ['Finished']
   return [state]
 }
 

@@ -1,10 +1,10 @@
 import { Textarea } from '@mantine/core'
 import type { ReactNode } from 'react'
-import type { DeclaredParameter } from '../../../jobs/requests/expected-programs.ts'
+import type { DeclaredParameter } from '../../../jobs/requests/declared-parameters.ts'
 import { FinePrint } from '../../shell/texts.ts'
 import { parseArguments } from './arguments.ts'
 import styles from './new-job.module.css'
-import { parameterProblem } from './parameter-problem.ts'
+import { parameterProblem } from '../../../jobs/requests/parameter-problem.ts'
 
 const MAX_DEFAULT_LENGTH = 200
 

@@ -8,6 +8,7 @@ import { DirectiveList } from '../directive-list.tsx'
 import { JobWarnings } from '../job-warnings.tsx'
 import { ArgumentsField } from './arguments-field.tsx'
 import { EnvironmentField } from './environment-field.tsx'
+import { FallbackField } from './fallback-field.tsx'
 import { kindOf, type JobDraft } from './job-draft.ts'
 import { ResourceFields } from '../../resources/resource-fields.tsx'
 import { VersionChoice } from '../../new-session/version-choice.tsx'
@@ -67,6 +68,7 @@ export function JobFields({
       <JobWarnings warnings={form.programs.warnings} />
       <ResourceFields choice={form.resources} problems={problems} />
       <ScriptDirectives preview={form.directives} />
+      <FallbackField form={form} />
       <details
         className={styles['more']}
         open={opened || mustOpen}

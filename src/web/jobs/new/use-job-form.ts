@@ -29,7 +29,7 @@ import {
 } from '../../resources/use-resources.ts'
 import { hasDocument } from '../../../jobs/requests/job-result.ts'
 import { parseArguments } from './arguments.ts'
-import { parameterProblem } from './parameter-problem.ts'
+import { parameterProblem } from '../../../jobs/requests/parameter-problem.ts'
 import { problemsByField } from './problems-by-field.ts'
 import { type ProgramsPreview, useDirectives, usePrograms } from './use-previews.ts'
 

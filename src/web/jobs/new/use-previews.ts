@@ -2,6 +2,7 @@ import { useDebouncedValue } from '@mantine/hooks'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import type { DirectivesJson } from '../../../api/jobs/job-directives.ts'
 import type { ExpectedPrograms } from '../../../jobs/requests/expected-programs.ts'
+import { FALLBACK_VARIABLE } from '../../../jobs/requests/allow-fallback.ts'
 import { hasDocument } from '../../../jobs/requests/job-result.ts'
 import type { JobKind } from '../../../jobs/workbench-job.ts'
 import { useServices } from '../../api/services.tsx'
@@ -19,7 +20,9 @@ export function useDirectives(job: JobBody, kind: JobKind | null): DirectivesJso
   const { environment = {}, args: _args, webhook: _webhook, notify: _notify, ...body } = job
   const isScript = hasFile(job, kind) && kind !== 'notebook' && kind !== 'report'
   // The values may be secrets, and the key of a query is kept.
-  const names = Object.fromEntries(Object.keys(environment).map((name) => [name, '']))
+  const names = Object.fromEntries(
+    Object.keys(environment).map((name) => [name, name === FALLBACK_VARIABLE ? 'yes' : '']),
+  )
   return usePreview<DirectivesJson>('directives', isScript ? { ...body, environment: names } : null)
     .data
 }

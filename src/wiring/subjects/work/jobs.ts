@@ -14,6 +14,8 @@ import { jobUsageRoutes } from '../../../api/jobs/job-usage.ts'
 import { jobRoutes } from '../../../api/jobs/jobs.ts'
 import { jobFor } from '../../../api/jobs/others-jobs.ts'
 import type { ClusterOutlook } from '../../../api/sessions/cluster-outlook.ts'
+import type { IsRevoked } from '../../../auth/api-token.ts'
+import { JobTokens } from '../../../auth/job-tokens.ts'
 import { SealedText } from '../../../auth/sealed-text.ts'
 import { dataPaths } from '../../../config.ts'
 import { PostgresMailStore } from '../../../database/stores/deliveries/mail-store.ts'
@@ -24,7 +26,8 @@ import type { Versions } from '../../../environments/versions.ts'
 import type { Ides } from '../../../ides/ides.ts'
 import { CommandResolver } from '../../../jobs/command/command-resolver.ts'
 import { expectedPrograms } from '../../../jobs/requests/expected-programs.ts'
-import { withVariables } from '../../../jobs/command/job-command.ts'
+import { requireRunnable } from '../../../jobs/requests/require-runnable.ts'
+import { type JobAccess, withVariables } from '../../../jobs/command/job-command.ts'
 import { JobOrphans } from '../../../jobs/take-back/job-orphans.ts'
 import { keptDays } from '../../../jobs/job-retention.ts'
 import { JobRuns } from '../../../jobs/reconcile/job-runs.ts'
@@ -79,6 +82,9 @@ interface JobsDeps {
   readonly usage: Usage
   readonly peers: KnownPeers
   readonly variablesOf: (job: WorkbenchJob) => Promise<Variables>
+  readonly accounts: { readonly isRevoked: IsRevoked }
+  /** Returns the address at which programs on this server reach this node. */
+  readonly address: () => string
   /** The reconcilers of sessions. */
   readonly reconcilers: readonly ReconcileSessions[]
   readonly hint: NodeControls['hint']
@@ -90,11 +96,12 @@ type JobServices = ReturnType<typeof jobServices>
 /** Workbench jobs and their output. */
 export function wireJobs(opened: OpenedNode, deps: JobsDeps) {
   const services = jobServices(opened, deps)
-  const { workbenchJobs, jobExtras, outputs } = services
+  const { workbenchJobs, jobExtras, jobTokens, outputs } = services
   actOnChanges(opened, deps, services)
   return {
     workbenchJobs,
     jobExtras,
+    jobTokens,
     outputs,
     routes: (api: Api) => addRoutes(api, opened, deps, services),
     tasks: jobTasks(opened, deps, services),
@@ -102,7 +109,7 @@ export function wireJobs(opened: OpenedNode, deps: JobsDeps) {
 }
 
 function jobServices(opened: OpenedNode, deps: JobsDeps) {
-  const { live, node, database, clusterKey, log } = opened
+  const { live, node, database, clusterKey, program, log } = opened
   const { launcher, ides, versions, usage, externalClusters, peers, variablesOf, hint } = deps
   const { jobStore: store, runningJobs, gate } = deps.work
   const { jobPlacement, maintenance } = deps.placement
@@ -126,10 +133,23 @@ function jobServices(opened: OpenedNode, deps: JobsDeps) {
     },
     log,
   })
+  const jobTokens = new JobTokens({
+    clusterKey,
+    jobOf: (id) => runningJobs.get(id),
+    isRevoked: (user, at) => deps.accounts.isRevoked(user, at),
+  })
+  // The hosts of external clusters need no installation of Atelier for jobs.
+  const accessOf = (job: WorkbenchJob): JobAccess | undefined => {
+    if (job.kind === 'command' || externalClusters.has(job.cluster)) return undefined
+    const variables = { ATELIER_ADDRESS: deps.address(), ATELIER_TOKEN: jobTokens.tokenOf(job) }
+    return { program, variables }
+  }
+  const environments = { runAs: deps.homes.runner({ name: 'environment' }), ides, versions }
   const runs = new JobRuns({
     launcher,
     images: deps.images,
-    commandOf: async (job) => withVariables(await resolver.of(job), await variablesOf(job)),
+    commandOf: async (job) =>
+      withVariables(await resolver.of(job, accessOf(job)), await variablesOf(job)),
     copies: new RowCopies({ seal: new SealedText({ clusterKey, purpose: 'copies of jobs' }) }),
     cluster: clusterKey.fingerprint,
     closedCluster: externalClusters.closed,
@@ -159,6 +179,7 @@ function jobServices(opened: OpenedNode, deps: JobsDeps) {
       profiles,
       clusters: live.config.launcher.clusters,
     }),
+    requireRunnable: (user, request) => requireRunnable(environments, user, request),
     reconcile: () => hint('reconcile-jobs'),
   })
   const jobExtras: JobExtras = {
@@ -173,6 +194,8 @@ function jobServices(opened: OpenedNode, deps: JobsDeps) {
   return {
     workbenchJobs,
     jobExtras,
+    jobTokens,
+    environments,
     texts,
     commands,
     filesOf,
@@ -189,12 +212,11 @@ function addRoutes(
   deps: JobsDeps,
   services: JobServices,
 ): void {
-  const { homes, ides, versions, launcher, externalClusters, stopping } = deps
+  const { homes, launcher, externalClusters, stopping } = deps
   const { jobStore: store, runningJobs } = deps.work
   const { userLimits, profiles } = deps.limits
   const { gpuPool } = deps.placement
   const { workbenchJobs, jobExtras, filesOf, texts, commands, outputs } = services
-  const runAs = homes.runner({ name: 'environment' })
   const output: JobOutputAccess = {
     jobFor: (asking, id) => jobFor(workbenchJobs, asking, id),
     jobFiles: filesOf,
@@ -221,7 +243,7 @@ function addRoutes(
   jobOutputEventRoutes(api, output)
   jobUsageRoutes(api, output)
   jobProgramRoutes(api, {
-    expectedPrograms: (user, request) => expectedPrograms({ runAs, ides, versions }, user, request),
+    expectedPrograms: (user, request) => expectedPrograms(services.environments, user, request),
     homeOf,
     fileServers: homes.fileServers,
     jobFor: output.jobFor,
@@ -311,12 +333,13 @@ function jobTasks(
 function actOnChanges(
   { node }: OpenedNode,
   { work: { runningJobs }, hint }: JobsDeps,
-  { outputs, watch }: JobServices,
+  { outputs, watch, jobTokens }: JobServices,
 ): void {
   watch.on('ended', ({ webhook }) => {
     if (webhook !== null) hint('deliver-webhooks')
   })
   runningJobs.on('changed', (job, before) => {
+    if (isFinalJob(job.state)) jobTokens.ended(job.id)
     const mayLetStart = isFinalJob(job.state) && runningJobs.waiting(job.user) > 0
     if (job.node === node || mayLetStart) hint('reconcile-jobs')
     // Another node has taken the job over and stores its output.

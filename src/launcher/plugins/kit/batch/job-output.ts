@@ -48,7 +48,7 @@ export class JobOutput implements OutputSource {
       await this.#sendTasks(job, types, response)
     } else {
       void this.#awaitExit(job, response.signal)
-      await send(response, types, (type) => this.#follow(job, type, response.signal))
+      await send(response, types, (type) => this.#follow(job, type, response))
     }
     await response.complete()
   }
@@ -68,9 +68,7 @@ export class JobOutput implements OutputSource {
       if (stateOf(this.#current(job), index) === 'Canceled') continue
       if (types.includes('stdout'))
         await response.send('stdout', `${isLineOpen ? '\n' : ''}[… Task ${index} …]\n`)
-      const last = await send(response, types, (type) =>
-        this.#follow(job, type, response.signal, index),
-      )
+      const last = await send(response, types, (type) => this.#follow(job, type, response, index))
       isLineOpen = last.get('stdout')?.endsWith('\n') === false
     }
   }
@@ -82,10 +80,11 @@ export class JobOutput implements OutputSource {
   async *#follow(
     found: BatchRecord,
     type: OutputType,
-    closed: AbortSignal,
+    response: OutputResponse,
     task?: number,
   ): AsyncGenerator<string> {
-    const decoder = new OutputDecoder()
+    const closed = response.signal
+    const decoder = new OutputDecoder(response.onConverted(found, type))
     const end = this.#when(found, closed, (now) => isFinalStatus(stateOf(now, task)))
     const file = task === undefined ? found[type] : `${found[type]}-${task}`
     const mayBeAway = task === undefined && 'inside' in this.#deps.system

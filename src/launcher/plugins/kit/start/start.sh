@@ -31,6 +31,16 @@ atelier_read_login() {
   done
 }
 
+# Reports an incomplete login. A session starts anyway, so that its user can repair the files. A Workbench job would give
+# another result.
+atelier_lacks_login() {
+  case "${ATELIER_WORKBENCH_JOB_ID:+job}:${ATELIER_ALLOW_FALLBACK:-}" in
+    job:yes) echo "atelier: Warning: $1" >&2 ;;
+    job:*) atelier_refuse "$1 (To run the job anyway, add --allow-fallback.)" ;;
+    *) echo "$1" >&2 ;;
+  esac
+}
+
 # Gives this shell the variables, the limits and the umask of a login shell.
 atelier_log_in() {
   ATELIER_LOGIN='' ATELIER_LOGIN_STATUS=''
@@ -38,9 +48,9 @@ atelier_log_in() {
   case "$ATELIER_LOGIN_STATUS:$ATELIER_LOGIN" in
     *:refused) exit 126 ;;
     124:* | 137:* | 143:*)
-      echo "The startup files of your login shell took longer than $GIVEN_LOGIN_SECONDS seconds, so some settings may be missing." >&2
+      atelier_lacks_login "The startup files of your login shell took longer than $GIVEN_LOGIN_SECONDS seconds, so some settings may be missing."
       ;;
-    *:) echo "The settings of your login shell could not be saved, so they are missing." >&2 ;;
+    *:) atelier_lacks_login "The settings of your login shell could not be saved, so they are missing." ;;
   esac
   if [ -z "$ATELIER_LOGIN" ] && [ -n "$GIVEN_NEEDS_LOGIN" ]; then
     atelier_refuse "The job cannot start without these settings. Check your startup files, such as ~/.bash_profile."

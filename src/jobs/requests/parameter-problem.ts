@@ -1,4 +1,4 @@
-import type { DeclaredParameter } from '../../../jobs/requests/expected-programs.ts'
+import type { DeclaredParameter } from './declared-parameters.ts'
 
 /** Returns what is wrong with the parameters of a document; undefined if nothing is. `declared` is undefined while unknown. */
 export function parameterProblem(
