@@ -41,7 +41,8 @@ const TOOLS = [
     `${PYPROJECT}[tool.hatch.envs.default]\nskip-install=true\n`,
     'hatch env create',
   ],
-  ['uv', 'pyproject.toml', PYPROJECT, 'uv sync --offline'],
+  // uv would take the machine's newest Python, which needs its own ipykernel.
+  ['uv', 'pyproject.toml', PYPROJECT, `uv sync --offline --python ${name}`],
 ] as const
 
 for (const [tool, file, text, command] of TOOLS) {
