@@ -30,11 +30,10 @@ async function requestFrom({ baseUrl, init }, what, query, content) {
   return answer
 }
 
-function activate({ commands, docRegistry, serviceManager }) {
+function activate({ commands, docRegistry, serviceManager, shell }) {
   const notebooks = new WeakMap()
   const request = (...parts) => requestFrom(serviceManager.serverSettings, ...parts)
   const open = (path) => void commands.execute('docmanager:open', { path })
-  const askUser = (...question) => askAboutVersion(shared, ...question)
   const notify = (message) => {
     const notice = { message, type: 'warning', options: { autoClose: false } }
     void commands.execute('apputils:notify', notice)
@@ -42,6 +41,12 @@ function activate({ commands, docRegistry, serviceManager }) {
   docRegistry.addWidgetExtension('Notebook', {
     createNew(panel, context) {
       if (!notebooks.has(context)) {
+        const askUser = async (...question) => {
+          const choice = await askAboutVersion(shared, ...question)
+          // If the dialog came before the notebook had the focus, "Save" would stay disabled.
+          if (shell.currentWidget === null) panel.activate()
+          return choice
+        }
         const runs = new NotebookRuns({ context, request, notify, open, askUser })
         notebooks.set(context, runs)
         void context.ready.then(() => {
