@@ -122,11 +122,11 @@ t.test('the installers, the Kubernetes plugin and sessions reach their servers',
     const { isReached, all } = await connect(...args)
     t.ok(isReached, title, { all })
   }
-  /** Returns a PATH with only one of the tools. */
+  /** Returns a PATH with only one of the tools. Node's folder may have another one. */
   const pathWith = (name: string) => {
     mkdirSync(join(scratch, name))
     symlinkSync(join(TOOLS, name), join(scratch, name, name))
-    return `${join(scratch, name)}:${PATH}`
+    return `${join(scratch, name)}:/usr/bin:/bin`
   }
   // This machine's npmrc may name authorities.
   await reaches('npm', 'vscode', 'npm', {
@@ -229,7 +229,7 @@ t.test('with a Postgres that requires TLS', async (t) => {
     t.match(await psql(`${url}?sslmode=disable`), { exitCode: 2, all: /no encryption/ })
     for (const command of ['start', 'doctor --only database'])
       t.match(
-        await withDatabase(url, command),
+        await withDatabase(`${url}?sslmode=disable`, command),
         { failed: true, all: /accepts\s+only\s+TLS[^]*sslmode=verify-full/ },
         command,
       )
