@@ -34,11 +34,11 @@ export function checkTakenOptions(
   const flags = own.slice(own.indexOf(file) + 1).flatMap((word) => /^--?[\w-]+/.exec(word) ?? [])
   const isOfScript = (flag: string) => text?.includes(`'${flag}'`) || text?.includes(`"${flag}"`)
   const isLost = (flag: string) => !usesLocalServer && OF_LOCAL_SERVER.includes(flag)
-  const flag = flags.find((each) => isOfScript(each) || isLost(each))
+  const flag = flags.find((option) => isOfScript(option) || isLost(option))
   if (flag === undefined) {
     // Arguments after -- show that the user knows the difference.
     const taken =
-      text === undefined || own !== words ? [] : flags.filter((each) => COMMON.has(each))
+      text === undefined || own !== words ? [] : flags.filter((option) => COMMON.has(option))
     return taken.length === 0
       ? undefined
       : `${file} does not get ${taken.join(', ')}. Its own options belong after --.`
@@ -63,14 +63,14 @@ export function checkFolder(
   const names = args
     .flatMap((word) => [word, word.replace(/^-\w/, ''), ...word.split(/[=,]/)])
     .filter((name) => name !== '' && resolve(current, name) !== resolve(folder, name))
-  const name = names.find((each) => isPathIn(current, each))
+  const name = names.find((word) => isPathIn(current, word))
   if (name !== undefined) {
     throw new CommandFailure(
       'USAGE',
       `${name} is a path in the current folder, but a job starts in the folder of its file. To start it here, add "--workdir .". To start it there, add "--workdir ${shellQuote(relative(current, folder))}".`,
     )
   }
-  const mayBeFile = names.some((each) => /\.[a-z]\w*$/i.test(each))
+  const mayBeFile = names.some((word) => /\.[a-z]\w*$/i.test(word))
   return mayBeFile ? `The job starts in ${folder}, so relative paths begin there.` : undefined
 }
 

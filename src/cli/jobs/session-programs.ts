@@ -47,7 +47,7 @@ export async function fetchParentChoices(
 interface NewJobFacts {
   readonly kind: JobKind | null
   readonly text: string
-  /** What the job would get by itself. */
+  /** What the job would get without inheriting. */
   readonly preview: Pick<Preview, 'project' | 'refusals'>
 }
 
