@@ -14,6 +14,7 @@ import type { Site } from './site/site.ts'
 const KEPT = [
   /^(installation|audit\/last-seen\.json|launcher\/launcher\.(conf|key|sock))$/,
   /^launcher\/private-ports\.required$/,
+  /^locked-users\/locks\.json$/,
   /^jobs\/[0-9a-z]{12}\/[a-z-]+(\.json)?$/,
   /^jobs-Slurm\/jobs\/[\w-]+\.json$/,
   /^job-output\//,
