@@ -1,8 +1,9 @@
-// Builds the runtime: the folder of the programs with which sessions start. ARCHITECTURE.md says how a session gets it.
+// Builds the runtime: the folder of the programs with which sessions and jobs start. ARCHITECTURE.md says how they get it.
 import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { transformSync } from 'esbuild'
+import { namedFiles } from '../src/ides/runtime/named-files.ts'
 
 /** The first programs and the Python packages. Each file that a program names with $ATELIER_RUNTIME follows. */
 const STARTS = [
@@ -22,6 +23,12 @@ const STARTS = [
   'ides/runtime/start.sh',
   'ides/ssh/ssh-only.sh',
   'ides/vscode/vscode.sh',
+  'jobs/scripts/command-job.sh',
+  'jobs/scripts/notebook-job.sh',
+  'jobs/scripts/python-job.sh',
+  'jobs/scripts/r-job.sh',
+  'jobs/scripts/report-job.sh',
+  'jobs/scripts/shell-job.sh',
 ]
 
 /**
@@ -87,7 +94,7 @@ function runtimeFiles(sources) {
       for (const name of names.toSorted()) paths.add(join(path, name))
     } else {
       files[path] = read(path)
-      for (const [, used] of files[path].matchAll(/\$ATELIER_RUNTIME\/([\w./-]+)/g)) paths.add(used)
+      for (const used of namedFiles(files[path])) paths.add(used)
     }
   }
   return { ...files, 'files.txt': `${Object.keys(files).join('\n')}\n` }

@@ -40,7 +40,7 @@ async function run(
     ides: new Ides({ directory: join(home, 'ides'), path: '', rserver, log: silent }),
     commands: () => ({}),
   })
-  const { exe, args, environment } = await commands.of({
+  const { exe, args, environment, stdin } = await commands.of({
     id: 'job1',
     user: 'ada',
     name: 'n',
@@ -61,7 +61,7 @@ async function run(
   mkdirSync(directory)
   const PATH = `${home}/bin:${programsWithout('pandoc', join(home, 'programs'))}`
   const env = { ...environment, PATH, HOME: home, ATELIER_DIRECTORY: directory }
-  const options = { cwd: home, env, encoding: 'utf8' } as const
+  const options = { cwd: home, env, input: stdin, encoding: 'utf8' } as const
   if (systemServer === undefined) return execFileSync(exe, args, options)
   mkdirSync(join(home, 'system'))
   symlinkSync(systemServer, join(home, 'system/rserver'))

@@ -44,7 +44,7 @@ makeR('8.3.0', 'module')
 put('modules/init/sh', 'module() { PATH="$HOME/module/bin:$PATH"; export LOADED=" $2"; }')
 const rPlaces = { paths: ['~/r/*'], modules: ['R/8.30', 'R/8.3.0-gfbf'] }
 
-function shell(args: readonly string[], cwd = home, more = {}): string {
+function shell(args: readonly string[], cwd = home, more = {}, input = ''): string {
   const own = dirname(put(`run-${++runs}/made`))
   const env = {
     PATH: `${dirname(inPath)}:/usr/bin:/bin`,
@@ -56,6 +56,7 @@ function shell(args: readonly string[], cwd = home, more = {}): string {
   return execFileSync('/bin/sh', ['-c', 'exec /bin/sh "$@" 2>&1', 'sh', ...args], {
     cwd,
     env,
+    input,
     encoding: 'utf8',
     ...asUser,
   })
@@ -65,8 +66,8 @@ const requestIn = (folder: string) => jobRequest({ script: put(`${folder}/a.R`) 
 
 function job(folder: string, more = {}, variables = {}): string {
   const context = { home, versions: {}, commands: {}, rPaths: rPlaces }
-  const { args, workingDirectory } = jobCommand({ id: 'a', ...requestIn(folder), ...more }, context)
-  return shell(args, workingDirectory, variables).trim()
+  const command = jobCommand({ id: 'a', ...requestIn(folder), ...more }, context)
+  return shell(command.args, command.workingDirectory, variables, command.stdin).trim()
 }
 
 function session(folder: string, versions: ChosenVersions = {}): string {

@@ -1,22 +1,31 @@
-import { chmodSync, mkdirSync, rmSync, statSync, symlinkSync, utimesSync } from 'node:fs'
+import {
+  chmodSync,
+  mkdirSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname } from 'node:path'
 import t, { type Test } from 'tap'
 import { findReaderFiles } from '../../src/jobs/mail/reader-files.ts'
 import { jobRequest } from '../../src/jobs/requests/job-request.ts'
 import { withMovedPaths } from '../../src/jobs/schedules/moved-paths.ts'
 import { HARMLESS_SCRIPT, OUTSIDE_SCRIPT } from '../../src/system/formats/outside-scripts.ts'
-import { programText, withValues } from '../../src/system/program-text.ts'
+import { withValues } from '../../src/system/program-text.ts'
 import { parameterProblem } from '../../src/jobs/requests/parameter-problem.ts'
 import { parameterNotebook } from '../fixtures/jobs/parameter-notebook.ts'
 import { type Files, twinProject } from '../fixtures/jobs/twin-project.ts'
 
-const AFTER_RESULTS = programText(
-  new URL('../../src/jobs/scripts/after-results.sh', import.meta.url),
-)
+const SOURCES = new URL('../../src', import.meta.url).pathname
 
 /** Returns a project, and a function that runs after-results.sh for the next run of a schedule that keeps two. */
 function scheduleIn(t: Test, files: Files) {
   const project = twinProject(t, files)
+  const runtime = project.path('../runtime')
+  mkdirSync(runtime)
+  symlinkSync(`${SOURCES}/jobs`, `${runtime}/jobs`)
   let runs = 0
   const after = (outcome: string, name: string, unmailed = '') => {
     const values = {
@@ -27,14 +36,9 @@ function scheduleIn(t: Test, files: Files) {
       GIVEN_RUN: `${String(++runs).padStart(2, '0')}-job${runs}`,
       GIVEN_UNMAILED: unmailed,
     }
-    return project.byHand([
-      'sh',
-      '-c',
-      withValues(AFTER_RESULTS, values),
-      'a',
-      outcome,
-      project.path(name),
-    ])
+    writeFileSync(`${runtime}/values`, withValues('', values))
+    const words = ['sh', `${runtime}/jobs/scripts/after-results.sh`, outcome, project.path(name)]
+    return project.byHand(words, '.', { ATELIER_RUNTIME: runtime })
   }
   return { project, after }
 }

@@ -1,4 +1,4 @@
-# Starts a kernel, as a file in sessions and with `python -c` in jobs.
+# Starts the kernel of a session or job.
 #
 # An environment may lack the packages of notebooks, or may be incomplete because
 # Atelier still copies them. Then they come from the template for the same version of Python. The kernel waits only for

@@ -9,7 +9,7 @@ const dist = fileURLToPath(new URL(DIST, import.meta.url))
 const archive = readFileSync(join(dist, 'src/runtime.json'))
 
 /**
- * The runtime of this build: the folder of the programs with which sessions start. packaging/runtime.js builds it. It is
+ * The runtime of this build: the folder of the programs with which sessions and jobs start. packaging/runtime.js builds it. It is
  * read when this module loads, because an upgrade replaces the files while this process runs.
  */
 export const OWN_RUNTIME = {

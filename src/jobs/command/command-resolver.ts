@@ -1,11 +1,8 @@
-import { readFile } from 'node:fs/promises'
 import type { Ides } from '../../ides/ides.ts'
 import type { Versions } from '../../environments/versions.ts'
 import type { AllowedCommands } from '../requests/allowed-commands.ts'
 import { type CommandedJob, type JobAccess, jobCommand, type JobCommand } from './job-command.ts'
 import type { JobTexts } from '../requests/submitted-text.ts'
-
-const RUNNER = new URL('../scripts/run-notebook.py', import.meta.url)
 
 interface CommandResolverDeps {
   readonly homeOf: (user: string) => Promise<string>
@@ -50,12 +47,7 @@ export class CommandResolver {
         job.results?.keep !== undefined && {
           unmailed: await this.#deps.unmailedJobs?.(job.schedule),
         }),
-      ...(job.kind === 'notebook' && {
-        notebooks: {
-          jupyter: await this.#deps.ides.jupyter(job.cluster),
-          runner: await readFile(RUNNER, 'utf8'),
-        },
-      }),
+      ...(job.kind === 'notebook' && { jupyter: await this.#deps.ides.jupyter(job.cluster) }),
     })
   }
 }

@@ -4,7 +4,6 @@ import type { RunAs } from '../../environments/versions.ts'
 import { programText, shellWords, withValues } from '../../system/program-text.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
 
-const RECORD = programText(new URL('../scripts/record-reader-files.sh', import.meta.url))
 const PRINT = programText(new URL('../scripts/print-reader-files.sh', import.meta.url))
 
 export const MAX_READER_FILES = 20
@@ -25,12 +24,6 @@ export interface ReaderFiles {
   readonly written: readonly WrittenFile[]
   /** The patterns without such a file, without their folders. */
   readonly unwritten: readonly string[]
-}
-
-/** Returns the sh script that records a job's files for readers and runs its arguments; undefined if the job names none. */
-export function recordFilesScript({ id, notify }: NamingJob): string | undefined {
-  if (!notify?.files?.length) return undefined
-  return withValues(RECORD, { GIVEN_JOB: id, GIVEN_PATTERNS: shellWords(notify.files) })
 }
 
 /** Asks the account of an ended job what it has for its readers. Throws LAUNCHER_UNAVAILABLE. */

@@ -1,7 +1,9 @@
 # shellcheck shell=sh
 # Runs after a job has stored the results in the arguments from $2 on. $1 is `complete`, or `incomplete` for a notebook that
 # has failed or ended early.
-. ./messages.sh
+# shellcheck source=/dev/null # job-input.ts writes this file, so the build must not look for it.
+. "$ATELIER_RUNTIME"/values
+. "$ATELIER_RUNTIME/jobs/scripts/messages.sh"
 
 # Prints the hosts from which the page $1 loads scripts that may draw figures. Many pages name require.js without using it.
 print_script_hosts() {

@@ -1,8 +1,6 @@
 # shellcheck shell=sh
-# Becomes the command in the arguments with the files of `#SBATCH --input`, `--output` and `--error`. The command writes to the
-# files itself, as with sbatch, and tail(1) copies them to the job's own output. Variables have a prefix, or stay in a
-# subshell, because the user may have exported the same names.
-. ../../launcher/plugins/kit/start/signals.sh
+# Gives this shell the files of `#SBATCH --input`, `--output` and `--error`. The job's program writes to the files itself, as with
+# sbatch, and tail(1) copies them to the job's own output. The caller includes messages.sh and signals.sh.
 
 # Prints the file name for the pattern $1 of sbatch.
 file_name() (
@@ -34,8 +32,6 @@ file_name() (
   printf %s "$rest"
 )
 
-give_up() { printf 'atelier: %s\n' "$1" >&2; exit 126; }
-
 # Creates or empties the file $1, and copies what is added to it to standard output until the command has ended. tail is no
 # child of the command, which may wait for all its children.
 follow() {
@@ -50,17 +46,15 @@ follow() {
 ATELIER_INPUT=$(file_name "$GIVEN_INPUT")
 ATELIER_OUTPUT=$(file_name "$GIVEN_OUTPUT")
 ATELIER_ERROR=$(file_name "${GIVEN_ERROR:-$GIVEN_OUTPUT}")
-[ -z "$ATELIER_INPUT" ] || [ -r "$ATELIER_INPUT" ] || give_up "Cannot read $ATELIER_INPUT, the file of #SBATCH --input."
+[ -z "$ATELIER_INPUT" ] || [ -r "$ATELIER_INPUT" ] || give_up 126 "Cannot read $ATELIER_INPUT, the file of #SBATCH --input."
 
 if [ -n "$ATELIER_OUTPUT" ]; then
-  follow "$ATELIER_OUTPUT" || give_up "Cannot write $ATELIER_OUTPUT, the file of #SBATCH --output."
+  follow "$ATELIER_OUTPUT" || give_up 126 "Cannot write $ATELIER_OUTPUT, the file of #SBATCH --output."
 fi
 if [ "$ATELIER_ERROR" != "$ATELIER_OUTPUT" ]; then
-  follow "$ATELIER_ERROR" >&2 || give_up "Cannot write $ATELIER_ERROR, the file of #SBATCH --error."
+  follow "$ATELIER_ERROR" >&2 || give_up 126 "Cannot write $ATELIER_ERROR, the file of #SBATCH --error."
 fi
 
-# The command first reads the submitted text from standard input.
-export ATELIER_INPUT
+[ -z "$ATELIER_INPUT" ] || exec <"$ATELIER_INPUT"
 [ -z "$ATELIER_OUTPUT" ] || exec >>"$ATELIER_OUTPUT"
 [ -z "$ATELIER_ERROR" ] || exec 2>>"$ATELIER_ERROR"
-exec "$@"

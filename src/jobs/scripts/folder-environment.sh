@@ -1,9 +1,7 @@
 # shellcheck shell=sh
 # Finds the Python environment of a job whose user has chosen no Python. Jobs and their previews share this file.
+# The caller includes required-environment.sh, python-environment.sh and known-environments.sh.
 # shellcheck disable=SC2034,SC2154
-. ./required-environment.sh
-. ../../environments/python/python-environment.sh
-. ../../environments/python/known-environments.sh
 
 # Set if the notebook, or the job's choice of a kernel, names `environment`.
 is_named=

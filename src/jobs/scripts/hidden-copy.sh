@@ -2,7 +2,6 @@
 # If a job's file has changed, the job runs a hidden copy of the submitted text beside it. The copy needs a name of its own:
 # workers read the script again by its name, and caches store results under it.
 # shellcheck disable=SC2154
-. ../../launcher/plugins/kit/start/signals.sh
 
 copy='' real_copy=''
 
@@ -43,6 +42,7 @@ choose_file() {
 
 # Becomes the command in the arguments, and removes the copy at its end.
 run_file() {
+  atelier_remove_runtime
   if [ -z "$copy" ]; then become "$@"; fi
   if [ -n "${KUBERNETES_SERVICE_HOST:-}" ]; then wait_in_pod "$@"; fi
   # This process is no child of the command, which may wait for all its children. Batch jobs wait for its open output.
@@ -66,4 +66,4 @@ wait_in_pod() {
   done
 }
 
-trap remove_copy EXIT
+trap 'remove_copy; atelier_remove_runtime' EXIT

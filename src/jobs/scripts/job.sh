@@ -1,28 +1,32 @@
 # shellcheck shell=sh
 # The beginning of the scripts that run the files of jobs, and functions for the rest. $1 is the file, followed by its
-# arguments. The scripts exit with the status of the program that they run. job-scripts.ts gives the values.
-. ../../environments/user-variables.sh
+# arguments. The scripts exit with the status of the program that they run. job-values.ts gives the values.
+. "$ATELIER_RUNTIME/environments/user-variables.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/messages.sh"
+. "$ATELIER_RUNTIME/launcher/plugins/kit/start/signals.sh"
+[ -z "$GIVEN_PATTERNS" ] || . "$ATELIER_RUNTIME/jobs/scripts/record-reader-files.sh"
+[ -z "$GIVEN_INPUT$GIVEN_OUTPUT$GIVEN_ERROR" ] || . "$ATELIER_RUNTIME/jobs/scripts/batch-files.sh"
 set -eu
 
-. ./messages.sh
-. ../../launcher/plugins/kit/start/hidden-path.sh
+. "$ATELIER_RUNTIME/launcher/plugins/kit/start/hidden-path.sh"
 if [ ! -e "$1" ] && problem=$(atelier_explain_hidden_path "$1"); then give_up 127 "$problem"; fi
-. ./submitted-text.sh
-. ./check-directives.sh
+. "$ATELIER_RUNTIME/jobs/scripts/submitted-text.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/check-directives.sh"
 
-. ../../environments/terminal/login-shell.sh
-. ../../environments/chosen-programs.sh
-. ../../environments/python/python-environment.sh
-. ../../environments/python/container-python.sh
-. ../../environments/python/known-environments.sh
-. ../../environments/used-programs.sh
-. ../../environments/lent-quarto.sh
-. ../../environments/lasting-commands.sh
-. ../../environments/repositories.sh
-. ../../ides/add-atelier-command.sh
-. ../../environments/r/shared-renv.sh
-. ./folder-environment.sh
-. ./schedule-environment.sh
+. "$ATELIER_RUNTIME/environments/terminal/login-shell.sh"
+. "$ATELIER_RUNTIME/environments/chosen-programs.sh"
+. "$ATELIER_RUNTIME/environments/python/python-environment.sh"
+. "$ATELIER_RUNTIME/environments/python/container-python.sh"
+. "$ATELIER_RUNTIME/environments/python/known-environments.sh"
+. "$ATELIER_RUNTIME/environments/used-programs.sh"
+. "$ATELIER_RUNTIME/environments/lent-quarto.sh"
+. "$ATELIER_RUNTIME/environments/lasting-commands.sh"
+. "$ATELIER_RUNTIME/environments/repositories.sh"
+. "$ATELIER_RUNTIME/ides/add-atelier-command.sh"
+. "$ATELIER_RUNTIME/environments/r/shared-renv.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/required-environment.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/folder-environment.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/schedule-environment.sh"
 
 # Creates the folder of the file in which jobs note their programs, once a day, and removes the files of past years.
 prepare_record() {
@@ -78,7 +82,7 @@ enter_job_environment() {
   export PATH="${PATH:-/usr/local/bin:/usr/bin:/bin}"
   if [ -z "$GIVEN_R" ]; then
     if [ "$GIVEN_KIND" = python ]; then :
-    elif [ -n "$GIVEN_IS_SCHEDULED" ]; then require r report_other_r
+    elif [ -n "$GIVEN_SCHEDULE" ]; then require r report_other_r
     else require r find_folder_r "$PWD"
     fi
     require r enter_project_r "${ATELIER_DIRECTORY:+$ATELIER_DIRECTORY/bin}" "${2#kernel}"

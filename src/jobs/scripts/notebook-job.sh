@@ -1,12 +1,12 @@
 # shellcheck shell=sh
 # Runs a notebook with the Python that runs Jupyter. The kernel runs in the user's environment. The chosen Python and R
-# replace the kernels that notebooks name. ATELIER_RUN_NOTEBOOK contains run-notebook.py, which reads the exported variables.
-. ./job.sh
-. ./first-line.sh
-. ./prepare-r.sh
-. ./quarto-project.sh
-. ./reader-files.sh
-. ./results-folder.sh
+# replace the kernels that notebooks name. run-notebook.py reads the exported variables, and removes the runtime.
+. "$ATELIER_RUNTIME/jobs/scripts/job.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/first-line.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/prepare-r.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/quarto-project.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/reader-files.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/results-folder.sh"
 
 [ -x "$GIVEN_JUPYTER" ] || give_up 127 "Jupyter is not installed on this server: there is no $GIVEN_JUPYTER"
 python=${jupyter_python:-$GIVEN_JUPYTER_PYTHON}
@@ -31,20 +31,22 @@ if [ -n "$environment" ]; then
   can_run_kernel "$environment" || export ATELIER_KERNEL_MISSING="$environment"
 fi
 if prepare_record; then export ATELIER_RECORD="$GIVEN_RECORD" ATELIER_CHOSEN_PYTHON="$GIVEN_PYTHON" ATELIER_CHOSEN_R="${GIVEN_R:-$r_program}"; fi
-export ATELIER_START_KERNEL="$GIVEN_START_KERNEL" ATELIER_R_KERNEL="$GIVEN_R_KERNEL"
+export ATELIER_START_KERNEL="$ATELIER_RUNTIME/ides/jupyter/start-ipykernel.py"
+export ATELIER_START_R_KERNEL="$ATELIER_RUNTIME/ides/jupyter/start-r-kernel.R"
 export ATELIER_KERNELS="$jupyter_build/environments"
 export ATELIER_KERNEL="$GIVEN_KERNEL" ATELIER_KERNEL_NAMED="$is_named"
 if [ $# -gt 1 ]; then
-  ATELIER_PARAMETERS=$(shift && "$python" -I -X utf8 -c "$GIVEN_PARAMETERS" notebook "$text" "$@") || exit
+  ATELIER_PARAMETERS=$(shift && "$python" -I -X utf8 "$ATELIER_RUNTIME/jobs/scripts/parameters.py" notebook "$text" "$@") || exit
   export ATELIER_PARAMETERS
 fi
 prepare_results_folder "$1"
 export ATELIER_RESULTS_UMASK="$results_umask"
-export ATELIER_RESULTS_FOLDER="$GIVEN_RESULTS_FOLDER" ATELIER_HTML="$GIVEN_HTML" ATELIER_AFTER_RESULTS="$GIVEN_AFTER_RESULTS"
+export ATELIER_RESULTS_FOLDER="$GIVEN_RESULTS_FOLDER" ATELIER_HTML="$GIVEN_HTML"
+export ATELIER_AFTER_RESULTS="$ATELIER_RUNTIME/jobs/scripts/after-results.sh"
 if [ -n "$GIVEN_HAS_READERS" ]; then
   ATELIER_EARLY_MARK=$(reader_record).early
   export ATELIER_EARLY_MARK
   remove_old_records
 fi
 find_quarto_project "$1"
-become "$python" -I -c 'import os; exec(os.environ.pop("ATELIER_RUN_NOTEBOOK"))' "$1" "$text" "$page_prefix"
+become "$python" -I "$ATELIER_RUNTIME/jobs/scripts/run-notebook.py" "$1" "$text" "$page_prefix"

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Prepares R for a job. R reads .Rprofile and .Renviron only in the folder where it starts.
 # shellcheck disable=SC2154
-. ../../environments/r/r-library.sh
+. "$ATELIER_RUNTIME/environments/r/r-library.sh"
 
 # Sets `at` to the nearest folder, from the current one up, that has a file with the pattern $1. Fails if there is none.
 find_above() {
@@ -26,7 +26,7 @@ has_r_startup_files() { [ -f "$1/.Rprofile" ] || [ -f "$1/.Renviron" ]; }
 share_r_project() {
   if [ -f "$r_start/.Renviron" ]; then export R_ENVIRON_USER="${R_ENVIRON_USER:-$r_start/.Renviron}"; fi
   if [ -n "${R_PROFILE_USER:-}" ] || [ -z "${ATELIER_DIRECTORY:-}" ]; then return 0; fi
-  if printf %s "$GIVEN_PROJECT_PROFILE" >"$ATELIER_DIRECTORY/Rprofile"; then
+  if cat "$ATELIER_RUNTIME/jobs/scripts/project-profile.R" >"$ATELIER_DIRECTORY/Rprofile"; then
     export ATELIER_R_PROJECT="$r_start" R_PROFILE_USER="$ATELIER_DIRECTORY/Rprofile"
   fi
 }

@@ -2,6 +2,10 @@
 # Prints the Python environment, the R, the warnings and the refusals that a job would get now, and the parameters of its
 # document. expected-programs.ts gives the values.
 . ./first-line.sh
+. ./messages.sh
+. ./required-environment.sh
+. ../../environments/python/python-environment.sh
+. ../../environments/python/known-environments.sh
 . ./folder-environment.sh
 . ../../environments/used-programs.sh
 home=$HOME text=$GIVEN_FILE

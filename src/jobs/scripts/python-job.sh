@@ -1,8 +1,8 @@
 # shellcheck shell=sh
 # Runs a Python file with unbuffered output: with the chosen Python, the program in its first line, or the user's environment.
-. ./job.sh
-. ./first-line.sh
-. ./hidden-copy.sh
+. "$ATELIER_RUNTIME/jobs/scripts/job.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/first-line.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/hidden-copy.sh"
 
 # Returns whether the first line of the file $1 decides, and sets `named` to its command.
 follows_first_line() {

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
+# The caller includes prepare-r.sh.
 # shellcheck disable=SC2034,SC2154
-. ./prepare-r.sh
 
 # Sets `project` to the Quarto project around the file $1, if there is one. Quarto would take a job's notebook or Markdown
 # for another page of it, unless its name begins with `page_prefix`.

@@ -1,9 +1,11 @@
 # shellcheck shell=sh
 # Runs an R file with the chosen R, or the first one in PATH.
-. ./job.sh
-. ./first-line.sh
-. ./hidden-copy.sh
-. ./prepare-r.sh
+. "$ATELIER_RUNTIME/jobs/scripts/job.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/first-line.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/hidden-copy.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/prepare-r.sh"
+
+print_with_prelude() { sed '/^#/d' "$ATELIER_RUNTIME/jobs/scripts/r-prelude.R" && cat -- "$text"; }
 
 enter_job_environment "$text" any
 record_programs r
@@ -21,7 +23,7 @@ choose_file "$1"
 shift
 set -- "$file" "$@"
 # R reads its file piece by piece, so it always gets a copy.
-if hold_text print_with_prefix "$GIVEN_R_PRELUDE"; then
+if hold_text print_with_prelude; then
   shift
   # R runs the last file that it gets. The first is for commandArgs() and process lists, with R's own way to write spaces.
   set -- "--file=$(printf %s "$file" | sed 's/ /~+~/g')" "$text" "$@"

@@ -1,7 +1,6 @@
 # shellcheck shell=sh
-# Records the files for the job's readers as they are now, and becomes the command in the arguments.
-. ./messages.sh
-. ./reader-files.sh
+# Records the files for the job's readers as they are now. The caller includes messages.sh.
+. "$ATELIER_RUNTIME/jobs/scripts/reader-files.sh"
 
 # A subshell, because the user may have exported variables with these names.
 (
@@ -14,5 +13,4 @@
     warn "The readers get no files, because the job cannot write to ${record%/*}."
   fi
   remove_old_records
-) </dev/null
-exec "$@"
+)

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # The part of report-job.sh for Quarto. `stem` is the path of `document` without its ending.
 # shellcheck disable=SC2154
-. ./quarto-python.sh
+. "$ATELIER_RUNTIME/jobs/scripts/quarto-python.sh"
 
 # Renders the document with the parameters in the arguments, and keeps a copy of each format as the job's report.
 render_quarto() {
@@ -13,10 +13,10 @@ render_quarto() {
   check_document
   if [ $# = 0 ]; then :
   elif [ "$engine" = knitr ] && command -v Rscript >/dev/null; then
-    run Rscript "$scratch/render.R" "$document" "$scratch/params.yml" "$@" 8<&-
+    run Rscript "$ATELIER_RUNTIME/jobs/scripts/render-report.R" "$document" "$scratch/params.yml" "$@" 8<&-
     set -- --execute-params "$scratch/params.yml"
   elif [ "$engine" = jupyter ] && has_cells python && command -v python3 >/dev/null; then
-    python3 -I -c "$GIVEN_PARAMETERS" report "$document" "$@" >"$scratch/params.yml"
+    python3 -I "$ATELIER_RUNTIME/jobs/scripts/parameters.py" report "$document" "$@" >"$scratch/params.yml"
     set -- --execute-params "$scratch/params.yml"
   else
     for parameter; do

@@ -1,12 +1,12 @@
 # shellcheck shell=sh
 # Renders the Quarto or R Markdown document $1. Its parameters follow as NAME=VALUE.
 # shellcheck disable=SC2154
-. ./job.sh
-. ./hidden-copy.sh
-. ./prepare-r.sh
-. ./quarto-project.sh
-. ./render-quarto.sh
-. ./results-folder.sh
+. "$ATELIER_RUNTIME/jobs/scripts/job.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/hidden-copy.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/prepare-r.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/quarto-project.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/render-quarto.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/results-folder.sh"
 
 # Waits for the user's other jobs that render $1, because they write the same intermediate files. NFS locks only files that
 # are open for writing.
@@ -38,7 +38,7 @@ name_report() {
 # Creates the empty report, so that what is written to it has the rights of its folder.
 begin_report() { (umask "$results_umask" && true >"$report"); }
 
-after_results() { /bin/sh -c "$GIVEN_AFTER_RESULTS" results complete "$@" 8<&- || :; }
+after_results() { /bin/sh "$ATELIER_RUNTIME/jobs/scripts/after-results.sh" complete "$@" 8<&- || :; }
 
 document=$1
 shift
@@ -49,9 +49,8 @@ stem=$(cd -P -- "${document%/*}/" && pwd)/$(basename -- "${document%.*}")
 find_quarto_project "$stem"
 export ATELIER_RESULT="${GIVEN_RESULTS_FOLDER:-${document%/*}}/${stem##*/}.$ATELIER_WORKBENCH_JOB_ID"
 scratch=$(mktemp -d)
-trap 'restore_figures || :; remove_copy; rm -rf -- "$scratch"' EXIT
+trap 'restore_figures || :; remove_copy; rm -rf -- "$scratch"; atelier_remove_runtime' EXIT
 trap 'kill "${!:-}" 2>/dev/null || :; exit 143' HUP INT TERM
-printf %s "$GIVEN_RENDER" >"$scratch/render.R"
 
 case "$document" in
   *.[Qq][Mm][Dd])
@@ -66,7 +65,7 @@ case "$document" in
     take_turn "$stem"
     choose_file "$document"
     export ATELIER_REPORT_NAME="${stem##*/}"
-    run Rscript "$scratch/render.R" "$file" "$scratch/output" "$@" 8<&- 9<&-
+    run Rscript "$ATELIER_RUNTIME/jobs/scripts/render-report.R" "$file" "$scratch/output" "$@" 8<&- 9<&-
     # The document may have quit R.
     [ -f "$scratch/output" ] || exit 0
     output=$(cat -- "$scratch/output")

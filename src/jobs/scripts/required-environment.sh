@@ -1,8 +1,7 @@
 # shellcheck shell=sh
 # Turns the fallbacks of the programs that jobs share with sessions into refusals. Jobs and their previews share this file.
-# `text` is the path of the job's text.
+# `text` is the path of the job's text. The caller includes messages.sh.
 # shellcheck disable=SC2154
-. ./messages.sh
 
 required=
 

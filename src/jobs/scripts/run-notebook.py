@@ -24,6 +24,9 @@ def fail(sentence, code=1):
     raise SystemExit(code)
 
 
+RUNTIME = os.environ.pop("ATELIER_RUNTIME")
+atexit.register(shutil.rmtree, RUNTIME, ignore_errors=True)
+
 try:
     import nbformat
     from jupyter_client.kernelspec import KernelSpec, KernelSpecManager
@@ -40,8 +43,11 @@ KERNELS = {"python": "python3", "r": "ir"}
 # Remove these variables from the environment of the kernel.
 START = os.environ.pop("ATELIER_START_KERNEL", "")
 # ipykernel's own kernel spec has this -X option too. Without it, the debugger writes a warning into the job's output.
-PYTHON_KERNEL = ["-Xfrozen_modules=off", "-c", START, "-f", "{connection_file}"]
-R_KERNEL = json.loads(os.environ.pop("ATELIER_R_KERNEL", "[]"))
+PYTHON_KERNEL = ["-Xfrozen_modules=off", START, "-f", "{connection_file}"]
+# R takes no comments in an expression.
+with open(os.environ.pop("ATELIER_START_R_KERNEL"), encoding="utf-8") as start_r:
+    START_R = re.sub(r"(?m)^#.*\n", "", start_r.read()).strip()
+R_KERNEL = ["--slave", "--no-init-file", "-e", START_R, "--args", "{connection_file}"]
 # The kernel that the user has chosen for the job.
 KERNEL = os.environ.pop("ATELIER_KERNEL", None)
 # The cell that parameters.py has printed.
@@ -62,7 +68,6 @@ RESULTS_FOLDER = os.environ.pop("ATELIER_RESULTS_FOLDER", None)
 RESULTS_UMASK = int(os.environ.pop("ATELIER_RESULTS_UMASK"), 8)
 # "with-code" or "without-code" if the job also produces HTML.
 HTML = os.environ.pop("ATELIER_HTML", None)
-# The text of after-results.sh.
 AFTER_RESULTS = os.environ.pop("ATELIER_AFTER_RESULTS", "")
 # The file that withholds the results from the job's readers; see reader-files.sh.
 EARLY_MARK = os.environ.pop("ATELIER_EARLY_MARK", None)
@@ -414,7 +419,8 @@ def execute(path, text, prefix):
                 results.append(write_html(notebook, path, target, mask))
             outcome = "complete"
     finally:
-        subprocess.run(["/bin/sh", "-c", AFTER_RESULTS, "results", outcome, *results], check=False)
+        variables = {**os.environ, "ATELIER_RUNTIME": RUNTIME}
+        subprocess.run(["/bin/sh", AFTER_RESULTS, outcome, *results], env=variables, check=False)
 
 
 if __name__ == "__main__":

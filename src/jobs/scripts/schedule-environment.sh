@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # A schedule keeps the programs that it got at its creation. Its jobs warn if their folder has other programs by now.
 # shellcheck disable=SC2154
-. ./released-environment.sh
+. "$ATELIER_RUNTIME/jobs/scripts/released-environment.sh"
 
 # Sets `environment` to the one that the job's schedule keeps.
 use_kept_environment() {

@@ -1,9 +1,9 @@
 # shellcheck shell=sh
 # Runs a file with the interpreter in its first line. Without one, uses bash, or sh if there is no bash. Shells also run
 # files that were saved on Windows.
-. ./job.sh
-. ./first-line.sh
-. ./hidden-copy.sh
+. "$ATELIER_RUNTIME/jobs/scripts/job.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/first-line.sh"
+. "$ATELIER_RUNTIME/jobs/scripts/hidden-copy.sh"
 
 enter_job_environment "$text" any
 record_programs python r
@@ -43,7 +43,8 @@ if [ "$text" = "$file" ]; then source='"$0"'; else source=$text; fi
 # shellcheck disable=SC2016,SC2086 # The options are several words.
 case "${shell##*/}" in
   bash)
-    export ATELIER_PRELUDE="$GIVEN_BASH_PRELUDE" ATELIER_BASH_ENV="${BASH_ENV:-}"
+    ATELIER_PRELUDE=$(cat "$ATELIER_RUNTIME/jobs/scripts/bash-prelude.sh")
+    export ATELIER_PRELUDE ATELIER_BASH_ENV="${BASH_ENV:-}"
     unset BASH_ENV
     # Bash 5 can change $0, and so runs the copy as a script. With eval, traces and some exit codes differ.
     if "$shell" --norc -c 'BASH_ARGV0=a; [ "$0" = a ]' 2>/dev/null && hold_text print_for_bash; then

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Sets `text` to the path of what the job runs for its file $1: the submitted text, or else the file. The submitted text has
-# GIVEN_TEXT_BYTES, and arrives in base64 on standard input, because all accounts can read arguments.
+# Sets `text` to the path of what the job runs for its file $1: the submitted text, or else the file. GIVEN_TEXT is the
+# submitted text in base64, if GIVEN_HAS_TEXT is set.
 
 # Makes the output of the command in the arguments the new `text`. Its file has no name, so nothing changes it or leaves it
 # behind. Fails on a full disk.
@@ -15,8 +15,7 @@ hold_text() {
   text=/dev/fd/9
 }
 
-# Prints the line $1 without its end, and then the text.
-print_with_prefix() { printf %s "$1" && cat -- "$text"; }
+print_submitted() { printf %s "$GIVEN_TEXT" | base64 -d; }
 
 # Returns whether the file $1 differs from the text. Small images lack cmp.
 has_changed() {
@@ -42,7 +41,7 @@ was_touched() {
 
 # Ends the job because it cannot run the submitted text of the file $1, for the reason $2.
 refuse_changed() {
-  [ -n "$GIVEN_IS_SCHEDULED" ] ||
+  [ -n "$GIVEN_SCHEDULE" ] ||
     give_up 126 "$1 has changed since the submission, and $2. Run the job again, and do not change the file until the job starts."
   refuse_fallback "$1 has changed while this job of a schedule waited."
 }
@@ -60,10 +59,8 @@ require_file() {
   [ -r "$1" ] || give_up 126 "You may not read the file $1."
 }
 
-if ! { [ -n "$GIVEN_TEXT_BYTES" ] && hold_text base64 -d && [ "$(wc -c <"$text")" -eq "$GIVEN_TEXT_BYTES" ]; }; then
+if ! { [ -n "$GIVEN_HAS_TEXT" ] && hold_text print_submitted; }; then
   text=$1
   require_file "$1"
   require_untouched "$1"
 fi
-exec <"${ATELIER_INPUT:-/dev/null}"
-unset ATELIER_INPUT

@@ -90,7 +90,7 @@ async function submitNotebook({ ides, home, own }: { ides: string; home: string;
     commands: () => ({}),
   })
   const nothing = { name: 'n', command: null, workingDirectory: null, webhook: null, profile: null }
-  const { exe, args, environment } = await commands.of({
+  const { exe, args, environment, stdin } = await commands.of({
     ...nothing,
     id: 'job1',
     user: 'ada',
@@ -104,7 +104,8 @@ async function submitNotebook({ ides, home, own }: { ides: string; home: string;
     options: null,
   })
   const env = { PATH: '/usr/bin:/bin', HOME: home, LANG: 'C.UTF-8', ATELIER_DIRECTORY: own }
-  return () => spawnSync(exe, args, { encoding: 'utf8', env: { ...env, ...environment } })
+  return () =>
+    spawnSync(exe, args, { input: stdin, encoding: 'utf8', env: { ...env, ...environment } })
 }
 
 t.test(

@@ -91,8 +91,7 @@ async function run(
   const { stdout, stderr, status } = spawnSync(command.exe, command.args, {
     cwd: command.workingDirectory,
     encoding: 'utf8',
-    // With a socket as its input, bash reads ~/.bashrc.
-    stdio: ['ignore', 'pipe', 'pipe'],
+    input: command.stdin,
     env: {
       PATH: '/usr/bin:/bin',
       HOME: directory,

@@ -30,9 +30,14 @@ async function runUnread(name: string, error: AtelierError) {
   const scripts = scriptsWith(() => Promise.reject(error))
   const request = { ...jobRequest({ script: join(home, name), cluster: 'hpc' }), user: 'ada' }
   const job = { ...request, ...(await scripts.take(request, 'user')), id: 'one' }
-  const { exe, args } = jobCommand(job, { home, versions: {}, commands: {} })
+  const { exe, args, stdin } = jobCommand(job, { home, versions: {}, commands: {} })
   const env = { HOME: home, PATH: '/usr/bin:/bin' }
-  const { status, stdout, stderr } = spawnSync(exe, args, { cwd: home, env, encoding: 'utf8' })
+  const { status, stdout, stderr } = spawnSync(exe, args, {
+    cwd: home,
+    env,
+    input: stdin,
+    encoding: 'utf8',
+  })
   return { status, stdout, stderr }
 }
 
