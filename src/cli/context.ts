@@ -26,7 +26,7 @@ export interface CliContext {
 
 export interface Output {
   readonly isTTY?: boolean
-  write(text: string): unknown
+  write(text: string | Buffer): unknown
 }
 
 /** The channel between a process and the `atelier start` that supervises it. */

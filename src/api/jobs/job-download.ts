@@ -24,7 +24,7 @@ const readJobOutput = {
     200: {
       description: 'The bytes of both streams, in the order in which they were written.',
       headers: { 'Content-Disposition': 'The file name, for a download.' },
-      texts: { 'text/plain': 'UTF-8 text.' },
+      texts: { 'text/plain': 'What the job has written, usually UTF-8.' },
     },
   },
 } as const

@@ -7,7 +7,7 @@ const AGAIN_MS = 500
 
 const outputEvent = z.object({
   to: z.int(),
-  pieces: z.array(z.object({ type: z.string(), text: z.string() })),
+  pieces: z.array(z.object({ type: z.string(), text: z.string(), base64: z.string().optional() })),
 })
 const sizeEvent = z.object({ bytes: z.int(), complete: z.boolean() })
 
@@ -19,7 +19,7 @@ interface JobFollower {
   /** `now` stops after the output that exists at the start; `end` stops when the job ends. */
   readonly until: 'now' | 'end'
   /** Writes one piece, and resolves when it is ready for more. */
-  readonly write: (type: 'stdout' | 'stderr', text: string) => Promise<void>
+  readonly write: (type: 'stdout' | 'stderr', output: string | Buffer) => Promise<void>
   /** Called whenever the server has sent something. */
   readonly answered: () => void
   /** Called before each reconnection. If it returns true, following stops; if it throws, followJob throws the same. */
@@ -59,8 +59,8 @@ async function followOnce(
     }
     if (event === 'output') {
       const { to, pieces } = outputEvent.parse(JSON.parse(data))
-      for (const { type, text } of pieces) {
-        await write(type === 'stderr' ? 'stderr' : 'stdout', text)
+      for (const { type, text, base64 } of pieces) {
+        await write(type === 'stderr' ? 'stderr' : 'stdout', base64 === undefined ? text : Buffer.from(base64, 'base64'))
       }
       place.at = to
     }

@@ -92,7 +92,7 @@ async function follow(
 ): Promise<void> {
   const { stdout, stderr } = context
   const signal = context.stopSignal()
-  const write = async (type: 'stdout' | 'stderr', text: string) => {
+  const write = async (type: 'stdout' | 'stderr', text: string | Buffer) => {
     if (type === 'stderr' || isJson) stderr.write(text)
     // Waits until the text is written; otherwise all output could pile up in memory.
     else await new Promise<void>((resolve) => stdout.write(text, () => resolve()))

@@ -1,18 +1,28 @@
+import { isUtf8 } from 'node:buffer'
 import { setTimeout as delay } from 'node:timers/promises'
+import { toReadableText } from '../../system/formats/mixed-text.ts'
 import type { OutputReader } from './output-reader.ts'
 import { outputType, type OutputType } from './output-streams.ts'
 import { innerBytes, wholeCharacters } from './whole-characters.ts'
 
 /** Maximum number of bytes per event. */
 const PIECE = 65_536
+const MAX_CHARACTER_BYTES = 4
 /** Interval between checks for new output, in ms. */
 const LOOK_EVERY = 100
+
+interface OutputPiece {
+  readonly type: OutputType
+  readonly text: string
+  /** The bytes, if they are not UTF-8. */
+  readonly base64?: string
+}
 
 interface ToldOutput {
   readonly from: number
   /** Start of the next part. A client that reconnects continues here. */
   readonly to: number
-  readonly pieces: readonly { readonly type: OutputType; readonly text: string }[]
+  readonly pieces: readonly OutputPiece[]
 }
 
 interface OutputSize {
@@ -49,12 +59,15 @@ export async function* followOutput(deps: {
       const complete = await isComplete()
       reader ??= await deps.open()
       const size = (await reader?.size()) ?? 0
+      // A character that is still incomplete at the second look is a byte of another encoding.
+      const isSettled = complete || before?.bytes === size
       if (before?.bytes !== size || before.complete !== complete) {
         before = { lines: (await reader?.lines(size)) ?? 0, bytes: size, complete }
         yield { kind: 'size', size: before }
       }
       while (reader !== undefined && at < size && !signal.aborted) {
-        const reported = await readPieces(reader, at, Math.min(size, at + PIECE))
+        const end = Math.min(size, at + PIECE)
+        const reported = await readPieces(reader, at, end, isSettled && end === size)
         if (reported.to === at) break
         at = reported.to
         yield { kind: 'output', reported }
@@ -67,21 +80,27 @@ export async function* followOutput(deps: {
   }
 }
 
-/**
- * Reads the whole characters in this range, without the rest of a character that began before it.
- */
-async function readPieces(reader: OutputReader, from: number, end: number): Promise<ToldOutput> {
-  const read = await reader.bytes(from, end - from)
-  const begin = innerBytes(read)
-  const bytes = read.subarray(0, Math.max(begin, wholeCharacters(read)))
-  const to = from + bytes.length
-  const segments = await reader.segments(from + begin, to)
+/** Reads this range without the rest of a character that began before it. Unless `isLast`, it stops after a whole character. */
+async function readPieces(
+  reader: OutputReader,
+  from: number,
+  end: number,
+  isLast: boolean,
+): Promise<ToldOutput> {
+  const start = Math.max(0, from - MAX_CHARACTER_BYTES + 1)
+  const read = await reader.bytes(start, end - start)
+  const isInCharacter = wholeCharacters(read.subarray(0, from - start)) < from - start
+  const begin = from + (isInCharacter ? innerBytes(read.subarray(from - start)) : 0)
+  const to = Math.max(begin, start + (isLast ? read.length : wholeCharacters(read)))
   // The line ends between two streams are only for people who read both together.
-  const pieces = segments
-    .filter(({ stream }) => stream !== 'break')
-    .map((segment) => ({
+  const segments = (await reader.segments(begin, to)).filter(({ stream }) => stream !== 'break')
+  const pieces = segments.map((segment) => {
+    const bytes = read.subarray(segment.from - start, segment.to - start)
+    return {
       type: segment.stream === 'notice' ? ('stderr' as const) : outputType(segment.stream),
-      text: bytes.toString('utf8', segment.from - from, segment.to - from),
-    }))
-  return { from: from + begin, to, pieces }
+      text: toReadableText(bytes),
+      ...(!isUtf8(bytes) && { base64: bytes.toString('base64') }),
+    }
+  })
+  return { from: begin, to, pieces }
 }

@@ -1,4 +1,5 @@
 import { StringDecoder } from 'node:string_decoder'
+import { toReadableText } from '../../system/formats/mixed-text.ts'
 import { MAX_LINE_BYTES } from './line-cutter.ts'
 import { CHUNK, type OutputReader } from './output-reader.ts'
 import { shortenedLine, visibleLine } from './redrawn-line.ts'
@@ -43,7 +44,7 @@ export class LineTexts {
     const isLong = to - from > end.length
     const text = isLong
       ? await redrawnText(this.#reader, from, to - end.length + content.length)
-      : visibleLine(content.toString('utf8'))
+      : visibleLine(toReadableText(content))
     // What a program has erased with spaces is no text.
     return { text: end.includes(RETURN) ? text.trimEnd() : text, ...place }
   }

@@ -3,6 +3,7 @@ import { AtelierError } from '../../errors.ts'
 import { isFinalStatus, type JobOutput } from '../../launcher/service/job.ts'
 import type { LauncherClusters } from '../../launcher/service/launcher.ts'
 import type { Log } from '../../log.ts'
+import { toExactBytes } from '../../system/formats/mixed-text.ts'
 import { WarningScanner } from './job-warnings.ts'
 import type { OutputFiles } from './output-files.ts'
 import { BufferedLines } from './buffered-lines.ts'
@@ -20,9 +21,9 @@ export class TextPieces {
   bytes({ type, output }: JobOutput): Buffer {
     const text = (this.#halves.get(type) ?? '') + output
     this.#halves.delete(type)
-    if (!isFirstHalf(text.charCodeAt(text.length - 1))) return Buffer.from(text)
+    if (!isFirstHalf(text.charCodeAt(text.length - 1))) return toExactBytes(text)
     this.#halves.set(type, text.slice(-1))
-    return Buffer.from(text.slice(0, -1))
+    return toExactBytes(text.slice(0, -1))
   }
 }
 

@@ -1,3 +1,4 @@
+import { toReadableText } from '../../system/formats/mixed-text.ts'
 import { withoutEnd } from './line-text.ts'
 import { CHUNK, type OutputReader } from './output-reader.ts'
 import { shortenedLine, visibleLine } from './redrawn-line.ts'
@@ -44,12 +45,12 @@ export async function searchLines(
     const isLast = cutter.at >= size
     const whole = isLast ? bytes : bytes.subarray(0, open)
     // Most chunks contain no match, so check the whole chunk first.
-    if (has(whole) || isRedrawn(whole)) {
+    if (has(toReadableText(whole)) || isRedrawn(whole)) {
       for (const [place, begin] of starts.entries()) {
         const line = first + place
         if (line < from || begin >= whole.length) continue
         const raw = withoutEnd(whole.subarray(begin, starts[place + 1]))
-        const found = visibleLine(raw.toString('utf8'))
+        const found = visibleLine(toReadableText(raw))
         if (!has(found)) continue
         if (matches.length === limit) return { matches, next: line }
         matches.push({ line, text: found })
@@ -70,18 +71,18 @@ function isRedrawn(bytes: Buffer): boolean {
 function unfinished(bytes: Buffer): Buffer {
   if (bytes.length <= CHUNK) return Buffer.from(bytes)
   const end = wholeCharacters(bytes)
-  const line = shortenedLine(bytes.toString('utf8', 0, end))
+  const line = shortenedLine(toReadableText(bytes.subarray(0, end)))
   return Buffer.concat([Buffer.from(line), bytes.subarray(end)])
 }
 
 /**
- * Returns a function that checks whether bytes contain a text as displayed, ignoring colour
+ * Returns a function that checks whether output contains a text as displayed, ignoring colour
  * sequences.
  */
-function matcher(text: string, isCaseSensitive: boolean): (bytes: Buffer | string) => boolean {
+function matcher(text: string, isCaseSensitive: boolean): (output: string) => boolean {
   const wanted = isCaseSensitive ? text : text.toLowerCase()
-  return (bytes) => {
-    const shown = withoutSequences(bytes.toString('utf8'))
+  return (output) => {
+    const shown = withoutSequences(output)
     return (isCaseSensitive ? shown : shown.toLowerCase()).includes(wanted)
   }
 }

@@ -3,7 +3,7 @@ import type { SiteImages } from '../../images/site-images.ts'
 import { withOptions, withSbatchOptions } from '../../launcher/cluster-options.ts'
 import { endJob, type Ending } from '../../launcher/end-job.ts'
 import { type RowCopies, submissionKey } from '../../launcher/row-copies.ts'
-import { keepOutputTag } from '../../launcher/service/plugin-requests.ts'
+import { EXACT_OUTPUT_TAG, keepOutputTag } from '../../launcher/service/plugin-requests.ts'
 import {
   type Run,
   type JobSpec,
@@ -157,6 +157,7 @@ export class JobRuns {
         `workbench-job:${job.id}`,
         `epoch:${job.epoch}`,
         keepOutputTag(this.#deps.keptOutput()),
+        EXACT_OUTPUT_TAG,
       ],
       ...(job.limits !== null && jobLimits(job.profile, job.limits)),
     }

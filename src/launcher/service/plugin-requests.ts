@@ -275,6 +275,9 @@ export function splitJobId(qualified: string, standard: string): JobPlace {
   return { cluster: qualified.slice(0, end), id: qualified.slice(end + 1) }
 }
 
+/** The tag of a job whose output must keep the bytes that are not UTF-8; see `toExactText`. */
+export const EXACT_OUTPUT_TAG = 'exact-output'
+
 const KEEP_OUTPUT = 'keep-output:'
 
 /** Returns the tag that keeps the first `bytes` of each output stream of a job. Without it, only the end is kept. */

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { execa } from 'execa'
 import t from 'tap'
 import type { JobJson } from '../../../src/api/jobs/job-json.ts'
 import { TestCli } from '../../fixtures/cli.ts'
@@ -47,12 +48,19 @@ t.test('each output has exactly the bytes that the program wrote to it', async (
   )
 })
 
-t.test('a job says so if its output is not the bytes that it wrote', async (t) => {
-  const script = await scripts.write('binary.sh', String.raw`printf 'a\243'`)
-  t.match(await cli.run('job', 'submit', '-f', script), {
-    stdout: 'a£',
-    stderr: /Warning: The standard output was not UTF-8/,
-  })
+t.test('output that is no text arrives as it does by hand', async (t) => {
+  const program = `import os, random
+random.seed(1)
+for _ in range(300): os.write(random.choice([1, 2]), random.randbytes(random.randrange(2000)))
+os.write(1, b"caf\\xe9")`
+  const script = await scripts.write('binary.py', program)
+  const byHand = await execa('python3', [script], { encoding: 'hex', stripFinalNewline: false })
+  const id = (await cli.run('job', 'submit', '--id-only', script)).stdout.trim()
+  const { stdout, stderr } = await cli.runAs('hex', 'job', 'logs', '--follow', id)
+  t.ok(stdout === byHand.stdout, 'stdout is the same')
+  t.ok(stderr === byHand.stderr, 'stderr is the same')
+  const { body } = await user.request('GET', `/api/v1/jobs/${id}/search?text=caf%C3%A9`)
+  t.match(JSON.stringify(body), /café/, 'pages show such bytes as Windows-1252')
 })
 
 t.test('a script gets the options that atelier has too, or the command refuses', async (t) => {

@@ -183,7 +183,7 @@ t.test('submits a job with its limits and a key that contains its epoch', async 
           user: 'ann',
           cluster: 'Slurm',
           exe: '/bin/sh',
-          tags: ['atelier-job:c1', 'workbench-job:a', 'epoch:3', /^keep-output:/],
+          tags: ['atelier-job:c1', 'workbench-job:a', 'epoch:3', /^keep-output:/, 'exact-output'],
           resourceProfile: 'large',
           resourceLimits: [
             { type: 'cpuCount', value: '2' },

@@ -1,4 +1,4 @@
-import { isWorkbenchJob, type RequestOf } from '../../service/plugin-requests.ts'
+import type { RequestOf } from '../../service/plugin-requests.ts'
 import { RESPONSE } from '../../service/protocol.ts'
 import type { ResponseWriter } from './responses.ts'
 
@@ -11,10 +11,6 @@ const PIECE = 65_536
  * that is too far ahead.
  */
 const MAX_UNACKNOWLEDGED = 32
-
-/** The last line on stderr, which the node stores as a warning of the job. */
-const CONVERTED =
-  '\natelier: Warning: The standard output was not UTF-8, and was converted from Windows-1252. Write other bytes to a file.\n'
 
 /** Sends the output that a request asks for, which may take as long as the job runs. Throws PluginError. */
 export interface OutputSource {
@@ -64,7 +60,6 @@ export class OutputResponse {
   /** The pieces that wait for `flush`. Neighbours have different types. */
   #joined: { readonly type: OutputType; text: string }[] = []
   #joinedLength = 0
-  #isConverted = false
   readonly #closing = new AbortController()
   #seqId = 0
   #acknowledged = 0
@@ -125,14 +120,8 @@ export class OutputResponse {
     if (first) await this.#sendPiece(first.type, texts.join(''), false, parts)
   }
 
-  /** Returns the callback for the decoder of an output. Users redirect the stdout of Workbench jobs, and must learn of a change. */
-  onConverted(job: { readonly tags: readonly string[] }, type: OutputType): () => void {
-    return () => void (this.#isConverted ||= type === 'stdout' && isWorkbenchJob(job))
-  }
-
   /** Ends the stream, unless it is closed. */
   async complete(): Promise<void> {
-    if (this.#isConverted && !this.signal.aborted) await this.send('stderr', CONVERTED)
     if (!this.signal.aborted) await this.#sendPiece('mixed', '', true)
   }
 

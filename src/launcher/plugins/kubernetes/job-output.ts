@@ -4,6 +4,7 @@ import { isFinalStatus } from '../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { RequestOf } from '../../service/plugin-requests.ts'
 import type { OutputResponse, OutputSource } from '../kit/output-response.ts'
+import type { JobRecord } from '../kit/job-record.ts'
 import { OutputDecoder } from '../kit/output-decoder.ts'
 import { ApiRefusal, type KubernetesApi, NoResponse } from './api.ts'
 import { startedPod } from './job-state.ts'
@@ -38,7 +39,7 @@ export class JobOutput implements OutputSource {
       await response.send('mixed', await this.#tail(job, request.tailBytes))
       return response.complete()
     }
-    for await (const text of this.#follow(job.record.id, response.signal)) {
+    for await (const text of this.#follow(job.record, response.signal)) {
       if (response.signal.aborted) return
       await response.send('mixed', text)
     }
@@ -48,8 +49,8 @@ export class JobOutput implements OutputSource {
   }
 
   /** Yields the whole output of a job until its end. After a break it continues at the same byte. */
-  async *#follow(id: string, signal: AbortSignal): AsyncGenerator<string> {
-    const decoder = new OutputDecoder()
+  async *#follow({ id, tags }: JobRecord, signal: AbortSignal): AsyncGenerator<string> {
+    const decoder = new OutputDecoder(tags)
     let position = 0
     for (;;) {
       const job = await this.#started(id, signal)

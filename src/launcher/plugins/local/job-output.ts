@@ -46,7 +46,7 @@ async function follow(
     for (const type of types)
       followers.set(
         type,
-        await OutputFollower.open(job[type], response.onConverted(job.record, type)),
+        await OutputFollower.open(job[type], job.record.tags),
       )
     const send = async (type: OutputType, end: number) => {
       for await (const text of followers.get(type)?.read(end) ?? []) {
@@ -93,24 +93,24 @@ const CHUNK = 65_536
 export class OutputFollower {
   readonly #output: OutputFile
   readonly #file: FileHandle
-  readonly #onConverted: (() => void) | undefined
+  readonly #tags: readonly string[]
   #decoder: OutputDecoder
   #position = 0
   /** The bytes from the position on that are already read. A job may switch its output after each line. */
   #ahead: Buffer = Buffer.alloc(0)
   #generation: number
 
-  private constructor(output: OutputFile, file: FileHandle, onConverted?: () => void) {
-    this.#onConverted = onConverted
-    this.#decoder = new OutputDecoder(onConverted)
+  private constructor(output: OutputFile, file: FileHandle, tags: readonly string[]) {
+    this.#tags = tags
+    this.#decoder = new OutputDecoder(tags)
     this.#output = output
     this.#file = file
     this.#generation = output.generation
   }
 
   /** Opens the output at its beginning. Call `close` afterwards. Throws ENOENT if the output does not exist. */
-  static async open(output: OutputFile, onConverted?: () => void): Promise<OutputFollower> {
-    return new OutputFollower(output, await open(output.path), onConverted)
+  static async open(output: OutputFile, tags: readonly string[] = []): Promise<OutputFollower> {
+    return new OutputFollower(output, await open(output.path), tags)
   }
 
   /** Yields new output up to the offset `end`, and ends when there is no more at the moment. */
@@ -155,7 +155,7 @@ export class OutputFollower {
   #moveTo(position: number): void {
     this.#ahead = Buffer.alloc(0)
     this.#position = position
-    this.#decoder = new OutputDecoder(this.#onConverted)
+    this.#decoder = new OutputDecoder(this.#tags)
   }
 
   #lostItsPosition(): boolean {

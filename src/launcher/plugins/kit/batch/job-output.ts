@@ -84,7 +84,7 @@ export class JobOutput implements OutputSource {
     task?: number,
   ): AsyncGenerator<string> {
     const closed = response.signal
-    const decoder = new OutputDecoder(response.onConverted(found, type))
+    const decoder = new OutputDecoder(found.tags)
     const end = this.#when(found, closed, (now) => isFinalStatus(stateOf(now, task)))
     const file = task === undefined ? found[type] : `${found[type]}-${task}`
     const mayBeAway = task === undefined && 'inside' in this.#deps.system
