@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs'
 import { shellQuote } from './shell-quote.ts'
 import { withoutComments } from './without-comments.ts'
 
-// Jobs get their programs as text, because their compute node or pod needs no files of ours. They share many programs with
-// sessions, which run them as files below $ATELIER_RUNTIME (ides/runtime/). That folder has the layout of src/.
+// Plugins and checks get their programs as text, because their hosts need no files of ours. They share some programs with
+// sessions and jobs, which run them as files below $ATELIER_RUNTIME (ides/runtime/). That folder has the layout of src/.
 const SOURCES = new URL('../', import.meta.url)
 
 /** A line with which a shell program reads another file of ours: beside itself, or from the runtime. */

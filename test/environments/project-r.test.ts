@@ -126,10 +126,10 @@ t.test("the R of the job's Python environment does not hide that of renv.lock", 
     prefix,
   }
   const context = { home, versions: { python } as ChosenVersions, commands: {}, rPaths: rPlaces }
-  const { args, workingDirectory } = jobCommand({ id: 'a', ...requestIn('both') }, context)
-  t.match(shell(args, workingDirectory), /^R version 9\.9\.9$/m)
+  const { args, workingDirectory, stdin } = jobCommand({ id: 'a', ...requestIn('both') }, context)
+  t.match(shell(args, workingDirectory, {}, stdin), /^R version 9\.9\.9$/m)
   lock('both', '8.1.0')
-  t.match(shell(args, workingDirectory), /^R version 8\.1\.2$/m)
+  t.match(shell(args, workingDirectory, {}, stdin), /^R version 8\.1\.2$/m)
 })
 
 t.test('renv.lock finds a module by the version in its name', async (t) => {

@@ -5,6 +5,7 @@
 . "$ATELIER_RUNTIME/jobs/scripts/hidden-copy.sh"
 . "$ATELIER_RUNTIME/jobs/scripts/prepare-r.sh"
 
+# shellcheck disable=SC2329 # hold_text runs it.
 print_with_prelude() { sed '/^#/d' "$ATELIER_RUNTIME/jobs/scripts/r-prelude.R" && cat -- "$text"; }
 
 enter_job_environment "$text" any

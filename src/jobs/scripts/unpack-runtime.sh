@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # The only part of a job that runs as text. It writes the job's part of the runtime into a new folder, so that hosts and images
 # need no installation. job-input.ts defines `atelier_write_files`. Names have a prefix, because of the user's variables.
+# shellcheck disable=SC2030,SC2031 # The job's own PATH may lack the system's programs, and must stay as it is.
 exec </dev/null
 
 # Prints the new folder below $1 that has the files. Each task of an array gets its own.
