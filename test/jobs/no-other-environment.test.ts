@@ -1,9 +1,11 @@
 import { existsSync, mkdirSync, symlinkSync } from 'node:fs'
 import t, { type Test } from 'tap'
 import { planElsewhere } from '../../src/jobs/batch/batch-plan.ts'
+import { activatedVariables } from '../../src/cli/jobs/session-programs.ts'
 import type { CommandedJob } from '../../src/jobs/command/job-command.ts'
 import { warningsIn } from '../../src/jobs/output/job-warnings.ts'
 import { jobRequest } from '../../src/jobs/requests/job-request.ts'
+import { chooseErrorLine } from '../../src/jobs/output/last-error-line.ts'
 import { requireRunnable } from '../../src/jobs/requests/require-runnable.ts'
 import { parameterNotebook } from '../fixtures/jobs/parameter-notebook.ts'
 import { type Files, twinProject } from '../fixtures/jobs/twin-project.ts'
@@ -143,4 +145,39 @@ t.test('outside Slurm, the #SBATCH lines that change the result are refused', as
   for (const line of ['-n 1', '--nodes=1', '--export=ALL', '--time=5', '--output=log']) {
     t.equal(effectOf(line), 'ignored', line)
   }
+})
+
+t.test('a job gets the conda environment that its terminal has activated', async (t) => {
+  const project = twinProject(t, {
+    'geo/conda-meta/history': '',
+    'geo/etc/conda/activate.d/a.sh': 'export PROJ_DATA=here',
+    'geo/bin/python': '',
+    'geo/bin/python3': '#!/bin/sh\necho "geo $PROJ_DATA"',
+    'a.py': '',
+  })
+  const prefix = project.path('geo')
+  const terminal = { CONDA_PREFIX: prefix, PATH: `${prefix}/bin:/usr/bin:/bin`, PROJ_DATA: 'here' }
+  const entries = activatedVariables(terminal)?.map((entry) => entry.split('='))
+  const environment = Object.fromEntries(entries ?? [])
+  const byHand = await project.byHand(['python3', 'a.py'], '.', terminal)
+  t.strictSame(await project.asJob('a.py', { environment }), { ...byHand, stdout: 'geo here' })
+  t.equal(activatedVariables({ ...terminal, ATELIER_ENVIRONMENT: prefix }), undefined)
+  t.equal(activatedVariables({ ...terminal, PATH: `/usr/bin:${prefix}/bin` }), undefined)
+})
+
+t.test('a note of ours is not taken for the error of a job', async (t) => {
+  const project = twinProject(t, { 'a.py': '#!/opt/other/bin/python\nraise SystemExit(3)' })
+  const place = { source: 'opt', name: 'x', prefix: '/usr', kernel: true } as const
+  const program = '/usr/bin/python3'
+  const python = {
+    id: program,
+    language: 'python',
+    version: '3',
+    label: 'P',
+    program,
+    ...place,
+  } as const
+  const { exitCode, stderr } = await (await project.submit('a.py', {}, { python }))()
+  t.match({ exitCode, stderr }, { exitCode: 3, stderr: /which you chose/ })
+  t.equal(chooseErrorLine([{ type: 'stderr', text: stderr }]), undefined)
 })

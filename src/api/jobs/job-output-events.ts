@@ -26,7 +26,13 @@ const followJob = {
     output: z.object({
       from: z.int().describe('The first byte of this output.'),
       to: z.int().describe('The byte after the last one.'),
-      pieces: z.array(z.object({ type: z.enum(['stdout', 'stderr', 'mixed']), text: z.string(), base64: z.string().optional().describe('The exact bytes, if they are not UTF-8.') })),
+      pieces: z.array(
+        z.object({
+          type: z.enum(['stdout', 'stderr', 'mixed']),
+          text: z.string(),
+          base64: z.string().optional().describe('The exact bytes, if they are not UTF-8.'),
+        }),
+      ),
     }),
     size: z
       .object({ lines: z.int(), bytes: z.int(), complete: z.boolean() })

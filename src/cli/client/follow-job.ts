@@ -60,7 +60,10 @@ async function followOnce(
     if (event === 'output') {
       const { to, pieces } = outputEvent.parse(JSON.parse(data))
       for (const { type, text, base64 } of pieces) {
-        await write(type === 'stderr' ? 'stderr' : 'stdout', base64 === undefined ? text : Buffer.from(base64, 'base64'))
+        await write(
+          type === 'stderr' ? 'stderr' : 'stdout',
+          base64 === undefined ? text : Buffer.from(base64, 'base64'),
+        )
       }
       place.at = to
     }

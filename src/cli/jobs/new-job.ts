@@ -9,7 +9,7 @@ import type { CliContext } from '../context.ts'
 import { type JobArguments, type NewJobOptions, toJobBody } from './job-body.ts'
 import { checkFolder, checkTakenOptions } from './lost-words.ts'
 import { fetchPreview, NO_PREVIEW } from './program-notes.ts'
-import { fetchParentChoices, inheritedOptions } from './session-programs.ts'
+import { activatedVariables, fetchParentChoices, inheritedOptions } from './session-programs.ts'
 
 /** The request for a job or schedule, with the client that sends it. */
 interface NewJob {
@@ -59,11 +59,11 @@ async function withInherited(
   wanted: JobArguments<NewJobOptions>,
   file: { readonly kind: JobKind | null; readonly text: string },
 ): Promise<NewJob['body']> {
-  const { ATELIER_TOKEN: token, VIRTUAL_ENV: activated } = context.environment
+  const token = context.environment['ATELIER_TOKEN']
+  const activated = activatedVariables(context.environment)
   const bodyWith = (options: NewJobOptions) =>
     toJobBody(context, { ...wanted, options: { ...wanted.options, ...options } })
-  // Only users set this variable. It counts like an environment that their login activates.
-  const env = activated ? { env: [`VIRTUAL_ENV=${activated}`, ...(wanted.options.env ?? [])] } : {}
+  const env = activated ? { env: [...activated, ...(wanted.options.env ?? [])] } : {}
   const parent = { ...(await fetchParentChoices(api, token)), ...(activated && { python: null }) }
   const hasPrograms = (parent.python ?? parent.r) != null && parent.options?.image == null
   const preview = hasPrograms ? await fetchPreview(api, bodyWith(env)) : NO_PREVIEW

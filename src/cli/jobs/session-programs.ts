@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { z } from 'zod'
 import { readSessionBearer } from '../../auth/bearer.ts'
@@ -42,6 +43,23 @@ export async function fetchParentChoices(
     if (!(error instanceof CommandFailure) || error.code !== 'SESSION_NOT_FOUND') throw error
     return jobChoices.parse(await api.request('GET', `/api/v1/jobs/${id}`))
   }
+}
+
+/**
+ * Returns the variables that give a job the environment which the user has activated in this shell; undefined if there is none.
+ * It then counts like one that the login activates. Only users set VIRTUAL_ENV, but sessions set CONDA_PREFIX too.
+ */
+export function activatedVariables(variables: NodeJS.ProcessEnv): readonly string[] | undefined {
+  const {
+    VIRTUAL_ENV: venv,
+    CONDA_PREFIX: conda,
+    ATELIER_ENVIRONMENT: ofSession,
+    PATH = '',
+  } = variables
+  const pythonFolder = PATH.split(':').find((folder) => existsSync(`${folder}/python3`))
+  if (conda && conda !== ofSession && pythonFolder === `${conda}/bin`)
+    return [`CONDA_PREFIX=${conda}`, 'CONDA_SHLVL=0']
+  return venv ? [`VIRTUAL_ENV=${venv}`] : undefined
 }
 
 interface NewJobFacts {

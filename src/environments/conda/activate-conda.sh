@@ -5,7 +5,10 @@ wanted=()
 for place; do
   if [ -d "$place/conda-meta" ] && [ "$place" != "${wanted[0]:-}" ]; then wanted+=("$place"); fi
 done
-if [ "${wanted[*]}" = "${CONDA_PREFIX:-}" ] || [ ${#wanted[@]} = 0 ]; then exit 0; fi
+# A job names the environment of its terminal at level 0, because it has none of the other variables.
+atelier_active=${CONDA_PREFIX:-}
+if [ "${CONDA_SHLVL:-}" = 0 ]; then atelier_active=; fi
+if [ "${wanted[*]}" = "$atelier_active" ] || [ ${#wanted[@]} = 0 ]; then exit 0; fi
 
 declare -A atelier_before
 for atelier_name in $(compgen -e); do atelier_before[$atelier_name]=${!atelier_name}; done
@@ -76,7 +79,7 @@ activate_by_pixi() {
 exec 3>&1 >&2
 # A script may end this shell.
 trap 'print_changes >&3; [ -n "${atelier_is_done:-}" ] || atelier_tell "The activation of ${CONDA_PREFIX:-} is incomplete, because ${atelier_script:-a script} has ended it."' EXIT
-if [ -n "${CONDA_PREFIX:-}" ]; then run_scripts deactivate.d; fi
+if [ -n "$atelier_active" ]; then run_scripts deactivate.d; fi
 for place in "${wanted[@]}"; do
   export CONDA_PREFIX=$place CONDA_DEFAULT_ENV=${place##*/} CONDA_SHLVL=1
   if activate_by_pixi; then continue; fi

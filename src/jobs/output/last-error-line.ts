@@ -14,7 +14,7 @@ const NOTICES = [
   /^(Execution halted$|Calls: )/,
   /^srun: (error: \S+ tasks? [\d,-]+: Exited with exit code|.*Terminating (StepId|job step))/,
   /\*\*\* (JOB|STEP) \S+ ON \S+ CANCELLED AT /,
-  /^(\[… .* …\]$|atelier: (Cell \d+ failed\.|Warning: )|Slurm ends this job at )/,
+  /^(\[… .* …\]$|atelier: (Cell \d+ failed\.|Note: |Warning: )|Slurm ends this job at )/,
 ]
 const NEW_ROUND = /\[… Round \d+ begins /
 

@@ -31,8 +31,8 @@ remove_run() {
   while IFS= read -r line; do
     file=${line#* }
     if [ ! -f "$file" ] || [ -L "$file" ]; then :
-    elif [ "$(print_digest "$file")" != "${line%% *}" ]; then say "The earlier result $file stays, because it was changed."
-    elif rm -f -- "$file"; then say "Removed the earlier result $file."
+    elif [ "$(print_digest "$file")" != "${line%% *}" ]; then note "The earlier result $file stays, because it was changed."
+    elif rm -f -- "$file"; then note "Removed the earlier result $file."
     fi
   done <"$1"
   rm -f -- "$1"
@@ -50,7 +50,7 @@ keep_last_runs() {
     # The job knows nothing about the mails of later runs, which may have overtaken it.
     [ "$1" != "$records/$GIVEN_RUN" ] || break
     case " $GIVEN_UNMAILED " in
-      *" ${1##*-} "*) say "The results of job ${1##*-} stay until their mail is sent." ;;
+      *" ${1##*-} "*) note "The results of job ${1##*-} stay until their mail is sent." ;;
       *) remove_run "$1" ;;
     esac
     shift

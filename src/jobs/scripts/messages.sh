@@ -3,6 +3,9 @@
 
 say() { printf 'atelier: %s\n' "$1" >&2; }
 
+# Says something that is no cause of a failure. The node skips such lines in its search for one: see last-error-line.ts.
+note() { say "Note: $1"; }
+
 # Says that the job differs from what was asked. The node stores such lines with the job: see job-warnings.ts.
 warn() { say "Warning: $1"; }
 

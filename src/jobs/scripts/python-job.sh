@@ -9,7 +9,7 @@ follows_first_line() {
   read_first_line "$text"
   names_own_program || return 1
   if [ -n "$GIVEN_PYTHON" ]; then
-    say "This job runs $GIVEN_PYTHON_LABEL, which you chose, instead of the first line of $1."
+    note "This job runs $GIVEN_PYTHON_LABEL, which you chose, instead of the first line of $1."
     return 1
   fi
   if [ -n "$GIVEN_IGNORES_FIRST_LINE" ]; then

@@ -17,7 +17,7 @@ take_turn() {
   if [ -n "$problem" ]; then
     warn "Do not render $1 in two jobs at once, because this job cannot lock it: $problem"
   else
-    say "Waiting for another job that renders $1."
+    note "Waiting for another job that renders $1."
     run flock 8
   fi
 }

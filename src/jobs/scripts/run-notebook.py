@@ -270,7 +270,7 @@ def target_of(path, prefix):
     if os.access(os.path.dirname(target) or ".", os.W_OK):
         return target, RESULTS_UMASK
     here = os.path.join(os.path.expanduser("~"), os.path.basename(target))
-    sys.stderr.write(f"atelier: You cannot write to the folder of the notebook. The executed notebook is {here}\n")
+    sys.stderr.write(f"atelier: Note: You cannot write to the folder of the notebook. The executed notebook is {here}\n")
     return here, 0o077
 
 

@@ -38,7 +38,7 @@ function decode(bytes: Buffer, substitutes: string): string {
   if (isUtf8(bytes)) return bytes.toString()
   const parts: string[] = []
   let start = 0
-  for (let place = 0; place < bytes.length; ) {
+  for (let place = 0; place < bytes.length;) {
     const length = wantedLength(bytes[place] ?? 0)
     if (length > 0 && matching(bytes, place, length) === length) {
       place += length

@@ -44,10 +44,7 @@ async function follow(
   const followers = new Map<OutputType, OutputFollower>()
   try {
     for (const type of types)
-      followers.set(
-        type,
-        await OutputFollower.open(job[type], job.record.tags),
-      )
+      followers.set(type, await OutputFollower.open(job[type], job.record.tags))
     const send = async (type: OutputType, end: number) => {
       for await (const text of followers.get(type)?.read(end) ?? []) {
         if (signal.aborted) return
