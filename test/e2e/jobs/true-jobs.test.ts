@@ -53,7 +53,8 @@ t.test('output that is no text arrives as it does by hand', async (t) => {
 random.seed(1)
 for _ in range(300): os.write(random.choice([1, 2]), random.randbytes(random.randrange(2000)))
 os.write(1, b"caf\\xe9")`
-  const script = await scripts.write('binary.py', program)
+  const script = join(scripts.directory, 'binary.py')
+  await writeFile(script, program)
   const byHand = await execa('python3', [script], { encoding: 'hex', stripFinalNewline: false })
   const id = (await cli.run('job', 'submit', '--id-only', script)).stdout.trim()
   const { stdout, stderr } = await cli.runAs('hex', 'job', 'logs', '--follow', id)
