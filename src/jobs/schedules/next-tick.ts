@@ -4,6 +4,18 @@ import { latestTick, tickAfter } from './ticks.ts'
 /** Delay in ms after which a run counts as missed. */
 export const GRACE_MS = 60_000
 
+/** How long a node has been handling due ticks without a break, up to the time `until`. That time makes no tick late. */
+export interface Backlog {
+  readonly ms: number
+  readonly until: Date
+}
+
+/** Returns the backlog at the next batch of ticks. A long pause before it was an outage, such as that of a suspended server. */
+export function extendBacklog(backlog: Backlog | undefined, now: Date): Backlog {
+  const pause = backlog === undefined ? Infinity : now.getTime() - backlog.until.getTime()
+  return { ms: pause > GRACE_MS ? 0 : (backlog?.ms ?? 0) + Math.max(0, pause), until: now }
+}
+
 export type TickStep =
   | { readonly do: 'wait' }
   /** Start a job for this tick, then continue with the next one. */

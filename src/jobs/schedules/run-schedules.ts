@@ -4,7 +4,7 @@ import type { Jobs } from '../jobs.ts'
 import type { TakeBackGate } from '../take-back/take-back-jobs.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
 import type { Log } from '../../log.ts'
-import { GRACE_MS, nextTick, type TickStep } from './next-tick.ts'
+import { type Backlog, extendBacklog, GRACE_MS, nextTick, type TickStep } from './next-tick.ts'
 import { afterRefusal } from './refusal.ts'
 import type { DueSchedule, ScheduleStore, TickOutcome } from './schedule-store.ts'
 import type { Placement } from '../../placement/placement.ts'
@@ -75,31 +75,34 @@ export class RunSchedules implements Task {
   async run(signal: AbortSignal): Promise<void> {
     this.#period = MAX_PERIOD_MS
     if (this.#deps.maintenance?.holdsSchedules()) return
+    let backlog: Backlog | undefined
     for (;;) {
       const due = signal.aborted ? [] : await this.#deps.store.claim(AT_ONCE, LEASE_MS)
-      if (due.length === 0) break
+      if (due[0] === undefined) break
+      backlog = extendBacklog(backlog, due[0].now)
+      const grace = GRACE_MS + backlog.ms
       // The ticks are due again when their reservation expires.
       if (!(await this.#deps.gate.isOpen())) return
-      await Promise.all(due.map((each) => this.#step(each)))
+      await Promise.all(due.map((each) => this.#step(each, grace)))
     }
     const wait = (await this.#deps.store.untilDue()) ?? MAX_PERIOD_MS
     this.#period = Math.min(Math.max(wait, MIN_PERIOD_MS), MAX_PERIOD_MS)
   }
 
-  async #step({ schedule: own, now }: DueSchedule): Promise<void> {
+  async #step({ schedule: own, now }: DueSchedule, grace: number): Promise<void> {
     // A schedule makes up once for the ticks that it has missed in a maintenance, whatever its own rule is.
     const makesUp = own.nextAt !== null && this.#deps.maintenance?.covers(own.nextAt) === true
     const schedule = makesUp ? { ...own, missed: 'once' as const } : own
     const due = { schedule, now }
     try {
-      const step = nextTick(schedule, now, makesUp ? 0 : GRACE_MS)
+      const step = nextTick(schedule, now, makesUp ? 0 : grace)
       if (step.do === 'pass') {
         this.ticks.add('passed')
         await this.#deps.store.pass(schedule, step.next, MISSED)
       }
       if (step.do === 'run') await this.#runSchedule(due, step)
     } catch (error) {
-      await this.#refused(due, error)
+      await this.#refused(due, error, grace)
     }
   }
 
@@ -141,7 +144,7 @@ export class RunSchedules implements Task {
     this.#deps.log.info(reported, 'a schedule started its job')
   }
 
-  async #refused({ schedule }: DueSchedule, cause: unknown): Promise<void> {
+  async #refused({ schedule }: DueSchedule, cause: unknown, grace: number): Promise<void> {
     const error = asAtelierError(cause)
     const { id } = schedule
     this.ticks.add('refused')
@@ -150,7 +153,7 @@ export class RunSchedules implements Task {
     if (error.code === 'DATABASE_UNAVAILABLE') return
     try {
       const now = await this.#deps.store.now()
-      const step = afterRefusal(schedule, error.code, now)
+      const step = afterRefusal(schedule, error.code, now, grace)
       const sentence = refusedSentence(error.message, step.do === 'again')
       if (step.do === 'again') await this.#deps.store.postpone(schedule, step.wait, sentence)
       else await this.#deps.store.pass(schedule, step.next, sentence)

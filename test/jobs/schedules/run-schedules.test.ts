@@ -21,6 +21,8 @@ function nodeWith(due: readonly Schedule[] = [storedSchedule()]) {
     due: [...due],
     now: at('10:00:01'),
     standings: {} as Record<string, AccountAdmission>,
+    /** How long the node needs for each run. */
+    msPerRun: 0,
     isOpen: true,
     maintenance: 'none' as 'none' | 'now' | 'over',
     /** The error with which the submission of jobs fails. */
@@ -49,6 +51,7 @@ function nodeWith(due: readonly Schedule[] = [storedSchedule()]) {
       postpone: write('postpone'),
       async run(schedule, next, job, maxUnfinished) {
         if (node.outcome !== 'run') return { did: node.outcome }
+        node.now = new Date(node.now.getTime() + node.msPerRun)
         await write('run')(schedule, next, maxUnfinished)
         return { did: 'run', job: job as WorkbenchJob }
       },
@@ -187,4 +190,19 @@ t.test('a schedule that skips missed runs makes up once for those of a maintenan
   node.maintenance = 'over'
   await node.run()
   t.strictSame(node.written, [['run', 's1', at('13:00:00'), 5]])
+})
+
+const many = (count: number) =>
+  Array.from({ length: count }, (_, index) => storedSchedule({ id: `s${index}` }))
+
+t.test('no tick is missed because it waited behind others', async (t) => {
+  const node = Object.assign(nodeWith(many(1000)), { msPerRun: 200 })
+  await node.run()
+  t.strictSame(node.task.ticks.counts, { ...NO_TICKS, run: 1000 })
+})
+
+t.test('ticks are missed if the node stands still among them', async (t) => {
+  const node = Object.assign(nodeWith(many(20)), { msPerRun: 60_000 })
+  await node.run()
+  t.strictSame(node.task.ticks.counts, { ...NO_TICKS, run: 10, passed: 10 })
 })
