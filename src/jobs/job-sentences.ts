@@ -1,4 +1,5 @@
 import { formatCount } from '../system/formats/format-count.ts'
+import { durationWords } from '../system/formats/format-duration.ts'
 import type { Run } from '../launcher/service/job.ts'
 
 export function lostJobSentence(node: string): string {
@@ -36,6 +37,10 @@ export function turnSentence(most: number): string {
 /** Explains why a job waits that needs this many GPUs. */
 export function gpuSentence(wanted: number): string {
   return `Waiting for ${formatCount(wanted, 'free GPU')}.`
+}
+
+export function timeLimitSentence(seconds: number): string {
+  return `Stopped because it reached its time limit of ${durationWords(seconds)}.`
 }
 
 /** The reason of a job that the Launcher no longer knows. */

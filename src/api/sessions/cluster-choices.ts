@@ -55,7 +55,11 @@ export const clusterResponse = z
     isElsewhere: z
       .boolean()
       .describe('True if sessions and jobs run on other hosts than the nodes.'),
-    timeLimits: z.boolean().describe('True if `timeLimitSeconds` has an effect there.'),
+    timeLimits: z
+      .boolean()
+      .describe(
+        'True if the cluster itself applies `timeLimitSeconds`. On `Local`, the nodes apply it to jobs.',
+      ),
     custom: z
       .boolean()
       .describe('True if you may choose processors, memory and GPUs instead of a profile.'),

@@ -28,11 +28,7 @@ export function withResources(command: Command, what: 'session' | 'job' | 'jobs'
     .option('--cpus <number>', 'the number of processors, instead of a profile', parseCpus)
     .option('--memory <size>', 'the memory, such as 8G or 512M, instead of a profile', parseMemory)
     .option('--gpus <[type:]number>', 'the number of GPUs, such as 1 or a100:2', parseGpus)
-    .option(
-      '--time <duration>',
-      'the time limit in the cluster, such as 90m, 8h or 2d',
-      parseDuration,
-    )
+    .option('--time <duration>', 'the time limit, such as 90m, 8h or 2d', parseDuration)
     .option('--account <name>', 'the account that the cluster charges')
     .option('--qos <name>', 'the quality of service in the cluster')
     .option('--constraint <features>', 'the features that the host must have')

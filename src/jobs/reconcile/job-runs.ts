@@ -16,6 +16,7 @@ import { jobLimits } from '../../placement/grants.ts'
 import type { JobCommand } from '../command/job-command.ts'
 import { copyOfJob, type JobCopy, jobKey } from '../take-back/job-copy.ts'
 import type { SeenRun } from './next-job-step.ts'
+import { timeLimitTag } from './time-limit.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
 
 const ACTIVE = ['Pending', 'Running', 'Suspended'] as const
@@ -147,6 +148,8 @@ export class JobRuns {
     }
     const image = (await this.#deps.images?.reference(job)) ?? job.options?.image
     const command = await this.#deps.commandOf(job)
+    const isLocal = (job.cluster ?? LOCAL_CLUSTER) === LOCAL_CLUSTER
+    const ownTimeLimit = isLocal ? job.options?.timeLimitSeconds : undefined
     const spec: JobSpec = {
       user: job.user,
       ...(job.cluster !== null && { cluster: job.cluster }),
@@ -158,11 +161,10 @@ export class JobRuns {
         `epoch:${job.epoch}`,
         keepOutputTag(this.#deps.keptOutput()),
         EXACT_OUTPUT_TAG,
+        ...(ownTimeLimit == null ? [] : [timeLimitTag(ownTimeLimit)]),
       ],
       ...(job.limits !== null && jobLimits(job.profile, job.limits)),
     }
-    // The local plugin refuses a time limit, which only decides whether the job starts before a maintenance.
-    const isLocal = (job.cluster ?? LOCAL_CLUSTER) === LOCAL_CLUSTER
     const options = { ...job.options, image, ...(isLocal && { timeLimitSeconds: null }) }
     const whole = withSbatchOptions(withOptions(spec, options), job.batch?.applied?.sbatch)
     const key = jobKey(job)

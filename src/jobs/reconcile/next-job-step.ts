@@ -13,10 +13,12 @@ import {
   FORGOTTEN,
   IN_MAINTENANCE,
   NOT_KNOWN,
+  timeLimitSentence,
   unhealthySentence,
 } from '../job-sentences.ts'
 import type { JobChanges } from '../job-store.ts'
 import { isFinalJob, type WorkbenchJob } from '../workbench-job.ts'
+import { reachedTimeLimit } from './time-limit.ts'
 
 /**
  * The next action of the reconciler for a Workbench job. The changes of `set` and `end` are written
@@ -77,7 +79,10 @@ export function nextJobStep(job: WorkbenchJob, seen: SeenRun, facts: JobFacts): 
   if (seen.statusCode === PREPARING_CODE && job.desired === 'running') return NOTHING
   const changes = newsOf(job, seen, facts.now)
   if (Object.keys(changes).length > 0) return { do: 'set', changes }
-  return job.desired === 'running' ? NOTHING : stepToStop(job, seen, facts)
+  if (job.desired !== 'running') return stepToStop(job, seen, facts)
+  const limit = reachedTimeLimit(job, seen, facts.now)
+  if (limit === undefined) return NOTHING
+  return { do: 'set', changes: { desired: 'stopped', reason: timeLimitSentence(limit) } }
 }
 
 /** True if a job whose start has failed before its user's code ran may try another node. */

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import t from 'tap'
 import type { JobJson } from '../../../src/api/jobs/job-json.ts'
 import { NO_SERVER, turnSentence } from '../../../src/jobs/job-sentences.ts'
@@ -8,7 +9,7 @@ import { jobNow, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { until } from '../../fixtures/until.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 
-const { one, two, scripts, at } = await jobCluster()
+const { cluster, one, two, scripts, at } = await jobCluster()
 const user = at(one)
 const other = at(two)
 const nodeOf = ({ node }: Pick<JobJson, 'node'>): TestNode => (node === one.name ? one : two)
@@ -68,6 +69,24 @@ t.test('a job with a time limit runs on a node', async (t) => {
   const script = await scripts.write('limited.sh', 'exit 0')
   const { id } = await submit(user, { script, options: { timeLimitSeconds: 3600 } })
   t.equal((await untilJob(user, id, { state: 'Finished' })).exitCode, 0)
+})
+
+t.test('a job that reaches its time limit gets SIGTERM, and counts as failed', async (t) => {
+  const script = await scripts.write(
+    'endless.sh',
+    `trap 'touch "$0.saved"; exit 0' TERM; touch "$0.ready"; while :; do sleep 1; done`,
+  )
+  const { id } = await submit(user, { script, options: { timeLimitSeconds: 60 } })
+  await untilJob(user, id, { state: 'Running' })
+  await until(() => existsSync(`${script}.ready`))
+  await cluster.db.query(
+    `update atelier.jobs set started_at = now() - interval '57 s', version = version + 1 where id = $1`,
+    [id],
+  )
+  t.match(await untilJob(user, id, { state: 'Killed' }), { reason: /time limit of 1 minute/ })
+  t.ok(existsSync(`${script}.saved`))
+  const failed = await user.request('GET', '/api/v1/jobs?failed=true')
+  t.match(JSON.stringify(failed.body), id)
 })
 
 t.test('a repeated request with the same idempotency key creates one job', async (t) => {

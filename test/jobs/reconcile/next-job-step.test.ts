@@ -303,3 +303,16 @@ t.test('a job that was ended is no success, although it exits with 0', async (t)
   t.strictSame(end({}, { ...full, exitCode: 137 }), ['Finished', 137, 'Out of memory.'])
   t.strictSame(end({}, { status: 'Killed', statusMessage: 'Gone.' }), ['Killed', null, 'Gone.'])
 })
+
+t.test('a job is stopped at the time limit of its run', async (t) => {
+  const job = workbenchJob({ ...RUNNING, options: { timeLimitSeconds: 60 } })
+  const stepAfter = (ms: number, tags: string[]) =>
+    nextJobStep(job, launcherJob({ tags }), { ...facts, now: RUNNING.startedAt.getTime() + ms })
+  const reason = 'Stopped because it reached its time limit of 1 minute.'
+  t.strictSame(stepAfter(59_999, ['time-limit:60']), { do: 'nothing' })
+  t.strictSame(stepAfter(60_000, ['time-limit:60']), {
+    do: 'set',
+    changes: { desired: 'stopped', reason },
+  })
+  t.strictSame(stepAfter(60_000, []), { do: 'nothing' }, 'an upgrade ends no job')
+})
