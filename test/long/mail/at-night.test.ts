@@ -132,6 +132,25 @@ await t.test('a schedule sends its notebook, and tells its owner when it fails',
 })
 
 await t.test(
+  'an upgrade names a schedule that relied on a fallback, and tells its owner',
+  async (t) => {
+    const script = await scripts.write('old.sh', 'exit 0')
+    const words = ['--cron', '0 0 29 2 *', '--name', 'Old', '--json']
+    const { id } = JSON.parse(await atelier('schedule', 'create', script, ...words)) as ScheduleJson
+    const job = await atelier('schedule', 'run', id, '--id-only')
+    await untilJob(user, job, { state: 'Finished' }, WAIT_LIMIT_MS)
+    const warning = "The notebook's kernel thesis is not available, so this job uses python3."
+    await cluster.db.query(
+      `update atelier.jobs set warnings = $2, created_at = now() - interval '1 day' where id = $1`,
+      [job, JSON.stringify([warning])],
+    )
+    t.match((await untilMail(/“Old” is likely to fail/)).text, `edit ${id} --allow-fallback`)
+    const config = ['--config', join(one.directory, 'atelier.toml')]
+    t.match(await atelier('doctor', '--only', 'failing-schedules', ...config), id)
+  },
+)
+
+await t.test(
   'readers get HTML and the files of this run, and nothing after an early end',
   async (t) => {
     const script = join(scripts.directory, 'stock.ipynb')
