@@ -20,7 +20,7 @@ const shell = (script: string, env: Record<string, string>) =>
 
 t.test("tools learn a job's limits, unless its user has set their variables", async (t) => {
   const limits = tellLimits({ cpus: 0.5, memoryBytes: 700 * 2 ** 20 })
-  const script = `${limits}\nnproc; ulimit -m; echo $MC_CORES`
+  const script = `${limits}\nnproc; ulimit -H -m; echo $MC_CORES`
   t.equal((await shell(script, { MC_CORES: '7' })).stdout, '1\n716800\n7')
   t.equal(tellLimits({ cpus: null, memoryBytes: null }), '')
 })
