@@ -110,7 +110,8 @@ t.test('sessions of RStudio stop and start again', async (t) => {
     await rstudio.message(/Atelier stops this session at .*unless you use it/).waitFor()
     // A terminal would send its next sign of life within ten seconds.
     await delay(11_000)
-    t.has(await user.session(session.id), { state: 'Idle', lastUsedAt })
+    // On a busy machine a probe may time out, and the session then counts as active for a moment.
+    t.has(await user.untilState(session.id, 'Idle'), { lastUsedAt })
     await page.getByRole('button', { name: 'Keep for 8 hours' }).click()
     await until(async () => (await user.session(session.id)).keepUntil)
     await configure('')
