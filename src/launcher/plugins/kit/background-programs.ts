@@ -1,3 +1,4 @@
+import { printableName } from '../../../system/linux/process-name.ts'
 import type { ProcStat } from '../../../system/proc-stat.ts'
 import { readOutputTarget, readTransferredBytes } from './process-files.ts'
 import { readMemory } from './processes.ts'
@@ -8,7 +9,7 @@ const READ_EVERY_MS = 15_000
 const MIN_BYTES_PER_SECOND = 2048
 
 /** The servers of the IDEs and Atelier's own scripts, which read files for an open tab or renew credentials. */
-const IDE_PROGRAM = /^(?:node|MainThread|code-server|rsession|jupyter.*|Xvnc|Xtigervnc|bash|sh)$/
+const IDE_PROGRAM = /^(?:node|code-server|rsession|jupyter.*|Xvnc|Xtigervnc|bash|sh)$/
 /** The process that stores the output of a run. */
 const DRAIN = /^atelier: /
 
@@ -60,7 +61,7 @@ export class BackgroundPrograms {
         !DRAIN.test(command) &&
         !(
           session === first?.session &&
-          IDE_PROGRAM.test(command) &&
+          IDE_PROGRAM.test(printableName(command)) &&
           (byPid.has(parent) || pid === first.pid)
         ),
     )

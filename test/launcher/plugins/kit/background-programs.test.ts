@@ -1,6 +1,7 @@
 import { execFileSync, spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import t from 'tap'
 import { BackgroundPrograms } from '../../../../src/launcher/plugins/kit/background-programs.ts'
@@ -10,6 +11,8 @@ import { sendSignal } from '../../../../src/system/send-signal.ts'
 import { until } from '../../../fixtures/until.ts'
 
 const OUTSIDE = 1
+/** The name that this version of Node gives its processes. */
+const OWN_NAME = readFileSync('/proc/self/comm', 'utf8').trim()
 const program = (pid: number, command: string, parent: number, session: number) => ({
   pid,
   command,
@@ -21,7 +24,7 @@ const program = (pid: number, command: string, parent: number, session: number) 
   terminal: 0,
   foreground: -1,
 })
-const IDE = [program(10, 'sh', OUTSIDE, 10), program(11, 'node', 10, 10)]
+const IDE = [program(10, 'sh', OUTSIDE, 10), program(11, OWN_NAME, 10, 10)]
 
 /** Returns the working programs after each reading. `rates` are bytes a second, for each interval. */
 function observe(more: ReturnType<typeof program>[], rates: number[], output = 'nohup.out') {
