@@ -82,7 +82,8 @@ t.test('50 sessions survive kills of the Launcher and its plugin', async (t) => 
     const ended = await Promise.all(running.map(({ id }) => launcher.ended(id)))
     t.same([...new Set(ended.map(({ exitCode }) => exitCode))], [0])
     t.same(readdirSync(join(launcher.scratch, 'run')), [])
-    t.same(jobCgroups(launcher.scratch), [])
+    // A cgroup whose last process is still exiting is removed later.
+    await until(() => jobCgroups(launcher.scratch).length === 0)
     t.same(processesOf(users), [])
   })
 })
