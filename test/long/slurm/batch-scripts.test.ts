@@ -34,7 +34,10 @@ t.test('batch scripts on a Slurm with accounting', async (t) => {
 
   await t.test('elsewhere the user learns that the lines have no effect', async (t) => {
     const path = await script('here.sh', '#SBATCH -a 1-3', 'echo ran')
-    const { stdout, stderr } = await cli.run('job', 'submit', path, '--json')
+    t.match(await cli.run('job', 'submit', path), {
+      stderr: /--array=1-3.*would give another result/,
+    })
+    const { stdout, stderr } = await cli.run('job', 'submit', '--allow-fallback', path, '--json')
     t.match(stderr, /--array=1-3: #SBATCH lines have no effect here/)
     const job = await ended((JSON.parse(stdout) as JobJson).id)
     t.match(await logs(job), { stdout: /^ran\n$/, stderr: /have no effect on this job/ })

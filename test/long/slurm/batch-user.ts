@@ -46,7 +46,7 @@ export async function startBatchUser(t: Test, slurm: SlurmCluster): Promise<Batc
   const wanted = { name: 'cli', scopes: ['read', 'jobs'], expiresInDays: 1 }
   const { token } = (await user.request<{ token: string }>('POST', '/api/v1/tokens', wanted)).body
   const environment = { ATELIER_ADDRESS: atelier.address, ATELIER_TOKEN: token }
-  const cli = new TestCli({ directory: atelier.directory, environment })
+  const cli = new TestCli({ environment })
   const ended = (id: string) =>
     until(async () => {
       const job = await jobNow(user, id)

@@ -9,7 +9,9 @@ import { sbatchOf } from './batch-cases.ts'
 import { startBatchUser } from './batch-user.ts'
 
 const HEAD = '#SBATCH --mem=100 -t 10 -e /dev/null'
-const REQUEUE = '[ "$SLURM_RESTART_COUNT" ] || { scontrol requeue $SLURM_JOB_ID; sleep 300; }'
+/** Slurm signals one process after the other, so the script must not continue when only its `sleep` has ended. */
+const REQUEUE =
+  '[ "$SLURM_RESTART_COUNT" ] || { scontrol requeue $SLURM_JOB_ID; while :; do sleep 1; done; }'
 /** Variables with ids and times differ between any two jobs. */
 const VARIABLES =
   "env | grep -E '^(SLURM|SBATCH)_' | grep -vE '_(ID|JOBID|PID|TIME|DIR|PRIO_PROCESS)=|NODE|ADDR' | sort"
