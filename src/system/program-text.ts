@@ -35,7 +35,7 @@ export function programText(file: URL, included = new Set<string>()): string {
   throw new Error(`${file.pathname} needs the runtime, so it cannot travel as text.`)
 }
 
-/** Returns the line with which a shell in a session reads a program of the runtime. `path` is below src/. */
+/** Returns the line with which a session or job reads a program of the runtime. `path` is below src/. */
 export function fromRuntime(path: string): string {
   return `. "$ATELIER_RUNTIME/${path}"\n`
 }

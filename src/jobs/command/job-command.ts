@@ -55,7 +55,7 @@ export function jobCommand(job: CommandedJob, context: JobContext): JobCommand {
   }
   const workingDirectory =
     job.workingDirectory ?? (script === null ? context.home : dirname(script))
-  const fromRuntime = (words: readonly string[]) => ({
+  const withRuntime = (words: readonly string[]) => ({
     exe: '/bin/sh',
     args: ['-c', READ_INPUT, 'job', ...words],
     stdin: jobInput(kind, jobValues(job, context), context.text),
@@ -64,7 +64,7 @@ export function jobCommand(job: CommandedJob, context: JobContext): JobCommand {
   })
   if (kind === 'command') {
     const command = allowedWords(job, context.commands)
-    if (job.notify?.files?.length) return fromRuntime([command.exe, ...command.args])
+    if (job.notify?.files?.length) return withRuntime([command.exe, ...command.args])
     return { ...command, environment, workingDirectory }
   }
   if (script === null) throw new AtelierError('BAD_REQUEST', 'The job has no script to run.')
@@ -73,7 +73,7 @@ export function jobCommand(job: CommandedJob, context: JobContext): JobCommand {
       'IDE_MISSING',
       'A notebook needs Jupyter, which is not installed on the server.',
     )
-  return fromRuntime([script, ...args])
+  return withRuntime([script, ...args])
 }
 
 /** Adds the variables with a job's secrets and credentials. If these have a shell program, the command runs that first. */
