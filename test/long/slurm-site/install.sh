@@ -1,7 +1,7 @@
 #!/bin/bash
 # Installs what a site has beside Debian 12's Slurm, into the tests' cache. Needs root. test/runner/preparations.ts calls this file.
 #   tools/      Apptainer and Lmod from conda-forge. Debian's Lmod would change every login shell of this machine.
-#   debian-13/  Debian 13 with Slurm 24.11, and without Python
+#   debian-13/  Debian 13 with Slurm 24.11 and the libatomic that Node needs, but without Python
 #   bin/        the programs of that Slurm, changed to use the libraries of that Debian
 #   python/     another Python than Jupyter's, for a module and an image
 #   images/     that Debian as a SIF file and as a directory, and with that Python in /usr/local
@@ -25,7 +25,7 @@ once() {
 
 make_debian() {
   # The separate mount namespace removes the mounts of debootstrap, also if it fails.
-  unshare --mount debootstrap --variant=minbase --include=slurmctld,slurmd,slurm-client trixie "$1" >/dev/null
+  unshare --mount debootstrap --variant=minbase --include=slurmctld,slurmd,slurm-client,libatomic1 trixie "$1" >/dev/null
   rm -f "$1"/var/cache/apt/archives/*.deb
 }
 
