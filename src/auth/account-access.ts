@@ -137,7 +137,9 @@ export class AccountCache {
   /** Like `of`, after a new lookup. If the name service does not answer, the last result counts. */
   async lookUpNow(user: string): Promise<AccountAdmission> {
     if (this.#deps.rules().onlyUser === undefined && this.#now() >= this.#silentUntil) {
-      const reading = this.#read(user)
+      // A running lookup may have read the groups before the change that the caller knows of.
+      const read = () => this.#read(user)
+      const reading = this.#reading.get(user)?.then(read) ?? read()
       const known = this.#cache.get(user)
       await (known === undefined ? reading : Promise.race([reading, laterThan(PATIENCE_MS, known)]))
     }

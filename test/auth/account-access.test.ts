@@ -261,9 +261,9 @@ t.test('after a reload, requests share a new lookup instead of an earlier one', 
   releaseEarlier()
   await settled()
   standings.push(world.cache.lookUpNow('ann'))
+  t.equal(world.lookUps, 2)
   release()
   for (const standing of standings) t.match(await standing, { role: 'administrator' })
-  t.equal(world.lookUps, 2)
 })
 
 t.test('caches many users, but not without a limit', async (t) => {
@@ -357,4 +357,24 @@ t.test('the audit log learns of a lost group at the next lookup', async (t) => {
   t.equal(await roleOf('ann'), 'refused')
   await new Promise(setImmediate)
   t.strictSame(events, [{ action: 'user.group-lost', user: 'ann', details: { groups: ['lab'] } }])
+})
+
+t.test('a sign-in does not rely on a lookup that began before the groups changed', async (t) => {
+  let groups = ['staff']
+  const firstAnswer = Promise.withResolvers<void>()
+  const cache = new AccountCache({
+    async lookUp() {
+      const found = { uid: 1000, groups }
+      await firstAnswer.promise
+      return found
+    },
+    rules: () => ({ ...rules, requiredGroups: ['staff'] }),
+    grace: () => 60_000,
+    log: silent,
+  })
+  void cache.of('ann')
+  groups = []
+  const admission = cache.lookUpNow('ann')
+  firstAnswer.resolve()
+  t.match(await admission, { admitted: false })
 })

@@ -191,8 +191,6 @@ function identifyUsers(opened: OpenedNode, deps: SignInDeps) {
   const cache = accountCache(live, log, recordLostGroups(audit, isFree), disabled)
   const lookUpAgain = async (name: string): Promise<void> => {
     await refreshAccounts()
-    // Twice, because the first call may join a lookup that has read the earlier claims.
-    await cache.lookUpNow(name)
     await cache.lookUpNow(name)
   }
   const onChange = async (user: User, before: User | undefined): Promise<void> => {
