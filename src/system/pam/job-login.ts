@@ -1,8 +1,8 @@
 /**
  * Node's options for src/system/pam/session.ts. They avoid garbage collection in its short life, because that needs more
- * memory (in MiB).
+ * memory (in MiB), and let `reserveHeap` collect garbage beforehand.
  */
-export const SESSION_FLAGS = ['--single-threaded', '--min-semi-space-size=16']
+export const SESSION_FLAGS = ['--single-threaded', '--min-semi-space-size=16', '--expose-gc']
 
 /**
  * The prefix of the variables that carry a login's environment until the job has switched to its account. They are

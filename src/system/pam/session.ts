@@ -56,6 +56,7 @@ function openSession(
     if (account === undefined) throw new Error(`The account ${user} does not exist on this server.`)
     const pam = startPam({ service, user })
     rehearse(pam, () => become(pam, ''))
+    reserveHeap()
     endAfter(OPEN_LIMIT)
     open(pam, { service, account })
     try {
@@ -79,6 +80,20 @@ function rehearse(pam: PamTransaction, become: () => void): void {
   pam.putEnvironment('REHEARSAL=1')
   become()
   pam.putEnvironment('REHEARSAL')
+}
+
+/** The number of arrays of 4 KiB whose memory `reserveHeap` keeps. */
+const RESERVED_ARRAYS = 1024
+
+/**
+ * Leaves V8 with free pages, because it maps each page of its young generation only at the first use. That fails under a
+ * session's limit of address space. Two collections make the pages of the garbage usable again.
+ */
+function reserveHeap(): void {
+  let garbage = Array.from({ length: 512 }, () => 0)
+  for (let count = 0; count < RESERVED_ARRAYS; count++) garbage = garbage.slice()
+  globalThis.gc?.({ type: 'minor' })
+  globalThis.gc?.({ type: 'minor' })
 }
 
 /** Throws an Error with a message for the account's owner if the session cannot be opened. */
