@@ -276,6 +276,8 @@ export class LocalJob {
         this.#become({ statusMessage })
       }
       this.#noteAlive()
+      // A kill finds no process if the leader has not started the command yet.
+      if (this.#record.killRequested) await this.#sweep('SIGKILL')
       await this.#sweepImage(leader)
       return this.#trim()
     }

@@ -9,6 +9,7 @@ import { temporaryFolder } from '../../../../src/launcher/plugins/local/temporar
 import { JobConfinement } from '../../../../src/launcher/plugins/local/tracking-cgroups.ts'
 import { UserScopes } from '../../../../src/launcher/plugins/local/user-scopes.ts'
 import { NO_LIMITS } from '../../../../src/launcher/plugins/kit/job-record.ts'
+import { ProcessTable } from '../../../../src/launcher/plugins/kit/process-table.ts'
 import { makeAccount } from '../../../fixtures/identity/accounts.ts'
 import { needs } from '../../../fixtures/needs.ts'
 import { until } from '../../../fixtures/until.ts'
@@ -146,6 +147,22 @@ t.test('a job without a cgroup says so while it runs', needs('accounts'), async 
   await until(() => running.hasEnded)
   t.equal(running.record.statusMessage, '')
 })
+
+t.test(
+  'a kill also ends the processes that it has not found at first',
+  needs('accounts'),
+  async (t) => {
+    const [jobs, account] = [await startJobs(t), await makeAccount(t)]
+    const running = await jobs.submit(job(account, 'exec sleep 1000'))
+    const search = t.capture(ProcessTable.prototype, 'current', () => {
+      search.restore()
+      return []
+    })
+    await running.control('kill')
+    await until(() => running.hasEnded)
+    t.equal(running.record.status, 'Killed')
+  },
+)
 
 t.test('the programs of a job get its OOM score', needs('accounts'), async (t) => {
   const [jobs, account] = [await startJobs(t), await makeAccount(t)]
