@@ -65,6 +65,7 @@ export const ERRORS = {
   SESSION_NOT_FOUND: { status: 404, message: 'This session does not exist or is not yours.' },
   JOB_NOT_FOUND: { status: 404, message: 'This job does not exist or is not yours.' },
   SCHEDULE_NOT_FOUND: { status: 404, message: 'This schedule does not exist or is not yours.' },
+  SWEEP_NOT_FOUND: { status: 404, message: 'This sweep does not exist or is not yours.' },
   TOKEN_NOT_FOUND: { status: 404, message: 'This API token does not exist or is not yours.' },
   CREDENTIAL_REFUSED: { status: 403, message: 'You have no credential of this name.' },
   NOT_CONNECTED: { status: 409, message: 'You have not connected this service.' },

@@ -14,8 +14,8 @@ const TAGS = [
   ],
   [
     'Jobs',
-    'Jobs, schedules, webhooks and mail.',
-    'jobs job-choices schedules schedule-paths webhook-secret mail',
+    'Jobs, sweeps, schedules, webhooks and mail.',
+    'jobs job-choices sweeps schedules schedule-paths webhook-secret mail',
   ],
   ['Files', 'The files of your account, and team folders.', 'files teams'],
   [

@@ -55,7 +55,9 @@ const followEvents = {
     ),
     removed: z.object({ id: z.string() }).describe('A session that was removed.'),
     usage: usageEvent.describe('Current resource use of your sessions.'),
-    job: jobResponse.describe('A job that is new or has changed.'),
+    job: jobResponse.describe(
+      'A job that is new or has changed. Of the jobs that wait in a sweep, only the first row has events.',
+    ),
     ides: idesResponse.describe('All IDEs, whenever one changes.'),
     notices: noticesResponse.describe('All current notices: at once, and after each change.'),
   },
@@ -89,7 +91,9 @@ export function eventRoutes(api: Api, deps: EventDeps): void {
       if (items.length > 0) stream.send('usage', { items })
     }
     const jobChanged = (job: WorkbenchJob) => {
-      if (job.user === user) stream.send('job', jobJson(job, jobExtras))
+      // Thousands of these appear and end at once, so the first row stands for them.
+      const isInBulk = job.submittedAt === null && (job.sweepRow?.index ?? 0) > 0
+      if (job.user === user && !isInBulk) stream.send('job', jobJson(job, jobExtras))
     }
     const noticed = () => stream.send('notices', { items: notices.visible().map(noticeJson) })
     const unlisten = ideWatch.listen((items) => stream.send('ides', { items }))

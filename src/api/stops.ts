@@ -1,4 +1,6 @@
 import { AtelierError } from '../errors.ts'
+import type { Sweep } from '../jobs/groups/group-store.ts'
+import type { Sweeps } from '../jobs/groups/sweeps.ts'
 import type { Jobs } from '../jobs/jobs.ts'
 import type { WorkbenchJob } from '../jobs/workbench-job.ts'
 import type { Stopper } from '../sessions/lost-sentences.ts'
@@ -52,9 +54,23 @@ export async function stopJobFor(
   force: boolean,
 ): Promise<WorkbenchJob> {
   const stopped = await jobs.stopJob(user, id, { force, by: stopperOf(request, user) })
-  if (stopped.version !== version) {
-    request.record?.({ action: 'job.stopped', user, details: { job: id, name, force } })
+  if (stopped.version !== version || stopped.id !== id) {
+    request.record?.({ action: 'job.stopped', user, details: { job: stopped.id, name, force } })
   }
+  return stopped
+}
+
+/** Stops the jobs of a sweep. */
+export async function stopSweepFor(
+  request: SignedIn,
+  sweeps: Pick<Sweeps, 'stopSweep'>,
+  sweep: Sweep,
+  force: boolean,
+): Promise<Sweep> {
+  const { id, user, name, endedAt } = sweep
+  const stopped = await sweeps.stopSweep(sweep, { force, by: stopperOf(request, user) })
+  if (endedAt === null)
+    request.record?.({ action: 'job.stopped', user, details: { sweep: id, name, force } })
   return stopped
 }
 

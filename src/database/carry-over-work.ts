@@ -26,7 +26,8 @@ export async function pauseSchedules({ client, continues }: Step): Promise<numbe
     `update atelier.schedules
      set ${paused('This schedule is from a backup, and was removed, paused or changed afterwards. Check it before you resume it.')}
      where enabled and coalesce((
-       select not later.enabled or (later.cron, later.time_zone, later.request) <> (schedules.cron, schedules.time_zone, schedules.request)
+       select not later.enabled or (later.cron, later.follows, later.time_zone, later.request)
+         is distinct from (schedules.cron, schedules.follows, schedules.time_zone, schedules.request)
        from atelier_replaced.schedules as later where later.id = schedules.id), $1)`,
     [continues],
   )

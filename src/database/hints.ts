@@ -13,6 +13,7 @@ const id = z.string().min(1).max(200)
 const schema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('session'), id, version: z.number().int().positive() }),
   z.object({ kind: z.literal('job'), id, version: z.number().int().positive() }),
+  z.object({ kind: z.literal('jobs'), id }),
   z.object({ kind: z.literal('schedule'), id }),
   z.object({ kind: z.literal('token'), id }),
   z.object({ kind: z.literal('sign-out'), id }),
@@ -25,7 +26,7 @@ const schema = z.discriminatedUnion('kind', [
 
 /**
  * Reports a change: a new version of a session, job or node, a revoked token, a sign-out, or a
- * changed user, notice or schedule. An echo only proves that hints arrive. Hints can be late, duplicated
+ * changed user, notice or schedule. `jobs` stands for many jobs. An echo only proves that hints arrive. Hints can be late, duplicated
  * or lost, and with `missed` a node reports that some of its own may be.
  */
 export type Hint = z.infer<typeof schema>

@@ -438,22 +438,40 @@ CREATE TABLE atelier.jobs (
   is_peak_exact boolean,
   results jsonb,
   is_stopped_by_owner boolean,
+  requests_limits boolean,
+  lacks text,
+  parent text,
+  sweep text,
+  sweep_row jsonb,
+  after jsonb,
+  first_job text,
+  repeats text,
+  retries integer,
+  attempt integer,
+  not_before timestamptz,
+  retry_job text,
+  is_stopped_by_limit boolean,
   PRIMARY KEY (id),
   CHECK (desired = ANY (ARRAY['running'::text, 'stopped'::text, 'killed'::text])),
   CHECK (kind = ANY (ARRAY['r'::text, 'python'::text, 'shell'::text, 'notebook'::text, 'report'::text, 'command'::text])),
   UNIQUE (schedule, tick),
   CHECK (state = ANY (ARRAY['Pending'::text, 'Running'::text, 'Suspended'::text, 'Finished'::text, 'Failed'::text, 'Killed'::text, 'Canceled'::text, 'Lost'::text]))
 );
+CREATE INDEX jobs_by_first_job ON atelier.jobs USING btree (first_job) WHERE first_job IS NOT NULL;
 CREATE UNIQUE INDEX jobs_by_idempotency_key ON atelier.jobs USING btree (user_name, idempotency_key) WHERE idempotency_key IS NOT NULL;
 CREATE INDEX jobs_ended ON atelier.jobs USING btree (ended_at DESC, id DESC) WHERE ended_at IS NOT NULL;
 CREATE INDEX jobs_ended_of_user ON atelier.jobs USING btree (user_name, ended_at DESC, id DESC) WHERE ended_at IS NOT NULL;
 CREATE INDEX jobs_latest ON atelier.jobs USING btree (created_at DESC, id DESC);
 CREATE INDEX jobs_living ON atelier.jobs USING btree (node) WHERE state <> ALL (ARRAY['Finished'::text, 'Failed'::text, 'Killed'::text, 'Canceled'::text]);
+CREATE INDEX jobs_living_arrays ON atelier.jobs USING btree (user_name) WHERE batch IS NOT NULL AND (state <> ALL (ARRAY['Finished'::text, 'Failed'::text, 'Killed'::text, 'Canceled'::text]));
 CREATE INDEX jobs_living_of_user ON atelier.jobs USING btree (user_name) WHERE state <> ALL (ARRAY['Finished'::text, 'Failed'::text, 'Killed'::text, 'Canceled'::text]);
 CREATE INDEX jobs_of_schedule ON atelier.jobs USING btree (schedule, created_at DESC) WHERE schedule IS NOT NULL;
+CREATE INDEX jobs_of_sweep ON atelier.jobs USING btree (sweep, created_at, id) WHERE sweep IS NOT NULL;
 CREATE INDEX jobs_of_user ON atelier.jobs USING btree (user_name, created_at DESC, id DESC);
+CREATE INDEX jobs_submitted ON atelier.jobs USING btree (node) WHERE submitted_at IS NOT NULL AND (state <> ALL (ARRAY['Finished'::text, 'Failed'::text, 'Killed'::text, 'Canceled'::text]));
 CREATE INDEX jobs_unbilled ON atelier.jobs USING btree (user_name) WHERE billed_groups IS NULL;
 CREATE INDEX jobs_unmailed ON atelier.jobs USING btree (ended_at) WHERE notify IS NOT NULL AND is_mailed IS NULL;
+CREATE INDEX jobs_waiting ON atelier.jobs USING btree (node, created_at DESC) WHERE submitted_at IS NULL AND state = 'Pending'::text;
 
 -- A row is the text of a script as it was submitted.
 -- Jobs with the same text share a row.
@@ -486,11 +504,13 @@ CREATE TABLE atelier.schedules (
   version integer NOT NULL DEFAULT 1,
   skipped_runs jsonb NOT NULL DEFAULT '[]'::jsonb,
   mailed_outcome text NOT NULL DEFAULT 'succeeded'::text,
+  follows text,
   PRIMARY KEY (id),
   CHECK (missed = ANY (ARRAY['skip'::text, 'once'::text])),
   CHECK (overlap = ANY (ARRAY['skip'::text, 'allow'::text]))
 );
 CREATE INDEX schedules_due ON atelier.schedules USING btree (next_at) WHERE enabled AND next_at IS NOT NULL;
+CREATE INDEX schedules_following ON atelier.schedules USING btree (follows) WHERE follows IS NOT NULL;
 CREATE INDEX schedules_of_user ON atelier.schedules USING btree (user_name, created_at, id);
 
 --
@@ -718,7 +738,7 @@ CREATE OR REPLACE FUNCTION atelier.add_webhook_delivery()
 AS $function$
 begin
   insert into atelier.webhook_deliveries (job, user_name, url)
-  values (new.id, new.user_name, new.webhook) on conflict (job) do nothing;
+  select new.id, new.user_name, new.webhook where new.retry_job is null on conflict (job) do nothing;
   return null;
 end
 $function$;
@@ -855,6 +875,17 @@ begin
 end
 $function$;
 
+CREATE OR REPLACE FUNCTION atelier.count_running_jobs(of_user text)
+ RETURNS integer
+ LANGUAGE plpgsql
+AS $function$
+begin
+  perform pg_catalog.pg_advisory_xact_lock(pg_catalog.hashtext('atelier.jobs'), pg_catalog.hashtext(of_user));
+  return (select coalesce(pg_catalog.sum(atelier.job_weight(jobs, true)), 0) from atelier.jobs
+          where user_name = of_user and submitted_at is not null and state not in ('Finished', 'Failed', 'Killed', 'Canceled'));
+end
+$function$;
+
 CREATE OR REPLACE FUNCTION atelier.count_schedules(of_user text)
  RETURNS integer
  LANGUAGE plpgsql
@@ -873,6 +904,19 @@ begin
   perform pg_catalog.pg_advisory_xact_lock(pg_catalog.hashtext('atelier.sessions'), pg_catalog.hashtext(of_user));
   return (select pg_catalog.count(*) from atelier.sessions
           where user_name = of_user and state not in ('Stopped', 'Failed'));
+end
+$function$;
+
+CREATE OR REPLACE FUNCTION atelier.count_unfinished_jobs(of_user text)
+ RETURNS integer
+ LANGUAGE plpgsql
+AS $function$
+begin
+  perform pg_catalog.pg_advisory_xact_lock(pg_catalog.hashtext('atelier.jobs'), pg_catalog.hashtext(of_user));
+  return (select pg_catalog.count(*) from atelier.jobs
+          where user_name = of_user and state not in ('Finished', 'Failed', 'Killed', 'Canceled'))
+    + (select coalesce(pg_catalog.sum(atelier.job_weight(jobs, false) - 1), 0) from atelier.jobs
+       where user_name = of_user and batch is not null and state not in ('Finished', 'Failed', 'Killed', 'Canceled'));
 end
 $function$;
 
@@ -1087,6 +1131,18 @@ begin
 end
 $function$;
 
+CREATE OR REPLACE FUNCTION atelier.start_followers()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+begin
+  update atelier.schedules set next_at = pg_catalog.date_trunc('milliseconds', pg_catalog.clock_timestamp()), version = version + 1
+  where enabled and user_name = new.user_name
+    and follows = coalesce(new.schedule, (select schedule from atelier.jobs where id = new.first_job));
+  return null;
+end
+$function$;
+
 CREATE OR REPLACE FUNCTION atelier.write_session_history(run atelier.sessions, end_state text, end_reason text, ended timestamp with time zone)
  RETURNS void
  LANGUAGE sql
@@ -1122,6 +1178,10 @@ CREATE TRIGGER audit_job AFTER INSERT OR DELETE OR UPDATE OF state, started_at O
 CREATE TRIGGER jobs_ended AFTER UPDATE OF state ON atelier.jobs FOR EACH ROW
   WHEN (new.webhook IS NOT NULL AND (new.state = ANY (ARRAY['Finished'::text, 'Failed'::text, 'Killed'::text, 'Canceled'::text])) AND (old.state <> ALL (ARRAY['Finished'::text, 'Failed'::text, 'Killed'::text, 'Canceled'::text])))
   EXECUTE FUNCTION atelier.add_webhook_delivery();
+
+CREATE TRIGGER jobs_succeeded AFTER UPDATE OF state ON atelier.jobs FOR EACH ROW
+  WHEN (new.state = 'Finished'::text AND new.exit_code = 0 AND old.state <> 'Finished'::text AND COALESCE(new.schedule, new.first_job) IS NOT NULL)
+  EXECUTE FUNCTION atelier.start_followers();
 
 CREATE TRIGGER end_deadline BEFORE UPDATE OF draining, deadline ON atelier.nodes FOR EACH ROW
   EXECUTE FUNCTION atelier.end_deadline();

@@ -2,11 +2,28 @@ import type { GpuRequest, GpuWork } from '../placement/gpu-pool.ts'
 import type { PlacedWork } from '../placement/placement.ts'
 import { type Session } from '../sessions/session.ts'
 import { isFinal } from '../placement/session-state.ts'
+import type { RunningJobs } from './running-jobs.ts'
 import type { WorkbenchJob } from './workbench-job.ts'
 
 /** Converts a job to the form that placement counts, like a session. */
 export function heldJob({ node, state, stateAt }: WorkbenchJob): PlacedWork {
   return { node, stateAt, state: state === 'Pending' ? 'Starting' : 'Active' }
+}
+
+/** More waiting jobs than these change no decision about nodes or GPUs. */
+const MAX_COUNTED = 100
+
+/** Returns the submitted jobs and the first ones of each line, each with the reason why its line waits. */
+export function foremostJobs(
+  unfinished: Pick<RunningJobs, 'submitted' | 'lines'>,
+): readonly WorkbenchJob[] {
+  const waiting = unfinished.lines().flatMap((line) => {
+    const [{ reason, standsAside = false, options }] = line
+    const first = line.slice(0, MAX_COUNTED)
+    // Only the plan for GPUs reads the reason.
+    return options?.gpus == null ? first : first.map((job) => ({ ...job, reason, standsAside }))
+  })
+  return [...unfinished.submitted(), ...waiting]
 }
 
 /** Returns what a job asks of placement. */

@@ -1,5 +1,12 @@
 import { JOB_STATES } from './workbench-job.ts'
 
+export function hasSucceeded(job: {
+  readonly state: string
+  readonly exitCode: number | null
+}): boolean {
+  return job.state === 'Finished' && job.exitCode === 0
+}
+
 export const JOB_OUTCOMES = [...JOB_STATES, 'Stopped'] as const
 
 export type JobOutcome = (typeof JOB_OUTCOMES)[number]

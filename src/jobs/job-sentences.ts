@@ -17,10 +17,14 @@ export function unhealthySentence(problem: string): string {
 }
 
 /** Explains why a user with this many running and waiting jobs cannot submit another. */
-export function jobsLimitSentence(most: number, tasks = 1): string {
+export function jobsLimitSentence(
+  most: number,
+  tasks = 1,
+  group: 'array' | 'sweep' = 'array',
+): string {
   if (most === 0) return 'Your administrator does not allow you any jobs.'
   if (tasks > 1) {
-    return `You may have ${formatCount(most, 'job')} running or waiting, and each of these ${tasks} tasks counts as one. Use a smaller array, or wait until other jobs have ended.`
+    return `You may have ${formatCount(most, 'job')} running or waiting, and each of these ${tasks} ${group === 'array' ? 'tasks' : 'rows'} counts as one. Use a smaller ${group}, or wait until other jobs have ended.`
   }
   const have = `You have ${formatCount(most, 'job')} running or waiting`
   return `${have}, which is your limit. Wait until a job has ended, or stop one.`
@@ -72,12 +76,17 @@ export function endSentence(
 ): string | null {
   if (status === 'Finished' && exitCode === 0) return statusMessage === '' ? null : statusMessage
   // The reason why the job could not start, or how it ended.
-  if (exitCode === null || /memory limit|out.of.memory/i.test(statusMessage)) {
+  if (exitCode === null || isOutOfMemory(statusMessage)) {
     return statusMessage === '' ? `Final state: ${status.toLowerCase()}.` : statusMessage
   }
   const said = statusMessage === '' ? '' : ` (${statusMessage.replace(/\.$/, '')})`
   if (status === 'Killed' || exitCode === 137) return `It was killed${said}.`
   return `It ended with exit code ${exitCode}${said}${lastError === undefined ? '.' : `: ${lastError}`}`
+}
+
+/** Plugins of others report this only in their message. */
+export function isOutOfMemory(statusMessage: string): boolean {
+  return /memory limit|out.of.memory/i.test(statusMessage)
 }
 
 /** Removes the line of output from a sentence of `endSentence`, for readers who may not see the output. */

@@ -9,6 +9,8 @@ export type JobChanges = Partial<
     WorkbenchJob,
     | 'desired'
     | 'isStoppedByOwner'
+    | 'isStoppedByLimit'
+    | 'lacks'
     | 'state'
     | 'reason'
     | 'warnings'
@@ -37,7 +39,7 @@ export type JobChanges = Partial<
 /** The fields of a new job. The database adds the times, state Pending and version 1. */
 export type NewJob = Omit<
   WorkbenchJob,
-  keyof JobChanges | 'epoch' | 'version' | 'createdAt' | 'stateAt' | 'once'
+  keyof JobChanges | 'epoch' | 'version' | 'createdAt' | 'stateAt' | 'once' | 'retryJob'
 > & { readonly origin?: Origin | undefined }
 
 /** The submission of a job, as a Launcher reports it. */
@@ -64,7 +66,10 @@ export interface JobListQuery {
   readonly cluster?: string | undefined
   readonly node?: string | undefined
   readonly schedule?: string | undefined
-  /** Text in the name, script, id or the cluster's id, ignoring case. */
+  readonly sweep?: string | undefined
+  /** True if one matching job stands for its whole sweep. */
+  readonly onePerSweep?: boolean | undefined
+  /** Text in the name, script, id, the sweep's id or the cluster's id, ignoring case. */
   readonly text?: string | undefined
   readonly createdFrom?: Date | undefined
   readonly createdBefore?: Date | undefined
@@ -86,6 +91,8 @@ export interface JobStore {
   some(ids: readonly string[]): Promise<readonly WorkbenchJob[]>
   /** Returns the jobs of one node or of all that have not ended, oldest first. */
   unfinished(node?: string): Promise<readonly WorkbenchJob[]>
+  /** Returns the submitted jobs of a node that have not ended, and its newest waiting ones, whose hints may be lost. */
+  active(node: string): Promise<readonly WorkbenchJob[]>
   /**
    * Inserts a job in state Pending. Throws NO_NODE if its node accepts no new jobs, and
    * LIMIT_REACHED if the user already has `maxUnfinished` running and waiting jobs; null means
@@ -110,16 +117,22 @@ export interface JobStore {
    * Changes the row if it still has this version (compare-and-set); undefined if it was changed.
    */
   update(id: string, version: number, changes: JobChanges): Promise<WorkbenchJob | undefined>
+  /** Like `update` for the end of a job, and inserts its retry with it unless the user is locked. Returns the written rows. */
+  endAndRetry(
+    job: Pick<WorkbenchJob, 'id' | 'version'>,
+    changes: JobChanges,
+    retry: NewJob,
+  ): Promise<readonly WorkbenchJob[]>
   /**
-   * Marks the job as submitted to its node's Launcher (compare-and-set), unless `most` jobs of the
-   * user have priority: submitted jobs that have not ended, and jobs that have waited longer. The
-   * limit also holds for simultaneous calls on different nodes. Returns `waits` if the job must
-   * wait, and undefined if the row has changed.
+   * Marks the job as submitted to its node's Launcher (compare-and-set), unless `most` jobs of the user run. The limit also
+   * holds for simultaneous calls on different nodes. With `takenBy`, the job moves to that node, unless it drains. Returns
+   * `waits` if the job must wait, and undefined if the row has changed.
    */
   handOver(
     id: string,
     version: number,
     most: number | null,
+    takenBy?: string,
   ): Promise<WorkbenchJob | 'waits' | undefined>
   /**
    * Moves a job that was not yet submitted to the Launcher to another node (compare-and-set).

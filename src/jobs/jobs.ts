@@ -12,23 +12,35 @@ import type { BatchPlan } from './batch/batch-plan.ts'
 import { checkRequest } from './requests/check-request.ts'
 import { jobPlacementRequest } from './held-job.ts'
 import { jobRequest, repeatedRequest, type PartialJobRequest } from './requests/job-request.ts'
-import { stoppedBy, type Stopper, stoppedWhileLost } from '../sessions/lost-sentences.ts'
-import type { JobChanges, JobListQuery, JobStore, NewJob } from './job-store.ts'
+import type { Stopper } from '../sessions/lost-sentences.ts'
+import type { ResourceOptions } from '../placement/resource-options.ts'
+import { repeatLinks } from './groups/attempts.ts'
+import type { Predecessors } from './groups/predecessors.ts'
+import { stopChanges } from './job-stops.ts'
+import type { JobListQuery, JobStore, NewJob } from './job-store.ts'
 import type { RunningJobs } from './running-jobs.ts'
 import type { SubmittedScripts, Submitter } from './requests/submitted-scripts.ts'
 import type { TakeBackGate } from './take-back/take-back-jobs.ts'
-import { type JobRequest, isFinalJob, type WorkbenchJob } from './workbench-job.ts'
+import type { JobLinks, JobRequest, WorkbenchJob } from './workbench-job.ts'
 
-const newId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12)
+export const newJobId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12)
 const ATTEMPTS = 30
 /** How long a request with a key waits after a failover until the job of an earlier request is taken back, in ms. */
 const TAKE_BACK_MS = 5000
 
-interface JobSource {
+export interface JobSource {
   readonly session?: string | null
   readonly schedule?: string | null
   readonly tick?: Date | null
   readonly origin?: Origin | undefined
+  readonly links?: JobLinks
+}
+
+/** What a repetition changes. */
+export interface RepeatChoice {
+  /** True to keep the digest of the image. */
+  readonly sameImage?: boolean | undefined
+  readonly options?: Pick<ResourceOptions, 'cpus' | 'memoryMib' | 'timeLimitSeconds'> | undefined
 }
 
 /** A job submitted by this request or by an earlier one with the same key. */
@@ -56,6 +68,11 @@ interface JobsDeps {
   readonly scripts: SubmittedScripts
   /** Throws BAD_REQUEST or VERSION_UNUSABLE if the job would fail before its code runs. */
   readonly requireRunnable: (user: string, request: JobRequest) => Promise<void>
+  readonly predecessors: Pick<Predecessors, 'resolve' | 'remaining'>
+  /** Throws BAD_REQUEST if no server can ever meet the request of a job. */
+  readonly requireServer: (job: Pick<JobRequest, 'cluster' | 'options'>) => void
+  /** Throws BAD_REQUEST while a node has a release that ignores sweeps, steps and retries. */
+  readonly requireGroups: () => void
   readonly gate: Pick<TakeBackGate, 'wait'>
   readonly reconcile: () => void
 }
@@ -83,7 +100,7 @@ export class Jobs {
     once?: Idempotency,
     from: JobSource = {},
   ): Promise<SubmittedJob> {
-    const replayed = await this.#replay(user, once)
+    const replayed = await this.findReplay(user, once)
     if (replayed !== undefined) return { job: replayed, replayed: true }
     const { job, maxUnfinished } = await this.prepare(user, request, from, 'user')
     const inserted = await this.#deps.placement.place(jobPlacementRequest(job), async (node) => {
@@ -108,12 +125,17 @@ export class Jobs {
   async prepare(
     user: string,
     wish: PartialJobRequest,
-    { session = null, schedule = null, tick = null, origin }: JobSource = {},
+    { session = null, schedule = null, tick = null, origin, links }: JobSource = {},
     by: Submitter = 'schedule',
   ): Promise<{ readonly job: Omit<NewJob, 'node'>; readonly maxUnfinished: number | null }> {
     const { request, granted, maxUnfinished } = await this.#grant(user, wish)
-    // The runs of a schedule continue if the site later changes its mail.
-    if (schedule === null) await this.#deps.checkNotify(user, request)
+    const after = await this.#deps.predecessors.resolve(user, wish.after ?? [])
+    // The runs of a schedule continue if the site later changes its mail or its servers.
+    if (schedule === null) {
+      if (after.length > 0 || request.retries || links?.sweep) this.#deps.requireGroups()
+      this.#deps.requireServer(request)
+      await this.#deps.checkNotify(user, request)
+    }
     // The run of a schedule has the programs that the schedule keeps, so only its job can check them.
     const checking = by === 'user' && schedule === null && this.#deps.requireRunnable(user, request)
     // Both start a program of the user. An error about the file itself comes first.
@@ -124,7 +146,21 @@ export class Jobs {
     if (taken.status === 'rejected') throw taken.reason
     if (checked.status === 'rejected') throw checked.reason
     const ofScript = taken.value
-    const job = { ...request, ...granted, ...ofScript, id: newId(), session, schedule, tick }
+    const related = {
+      ...links,
+      ...(after.length > 0 && { after }),
+      ...(origin?.byJob && { parent: origin.byJob }),
+    }
+    const job = {
+      ...request,
+      ...granted,
+      ...ofScript,
+      ...related,
+      id: newJobId(),
+      session,
+      schedule,
+      tick,
+    }
     const imageDigest = await this.#deps.images.choose({ ...job, imageDigest: wish.imageDigest })
     return { job: { ...job, ...(imageDigest && { imageDigest }), origin }, maxUnfinished }
   }
@@ -162,7 +198,7 @@ export class Jobs {
   /**
    * Stops a job, or kills it if `force` is set. A job that was not yet submitted to the Launcher is
    * Canceled at once. A job on a lost server becomes Killed; if the server returns, it ends the
-   * remaining processes. A job that has already ended is returned unchanged.
+   * remaining processes. A job that has already ended is returned unchanged, but its retry is stopped.
    */
   async stopJob(
     user: string,
@@ -171,6 +207,7 @@ export class Jobs {
   ): Promise<WorkbenchJob> {
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       const job = await this.getJob(user, id)
+      if (job.retryJob !== undefined) return this.stopJob(user, job.retryJob, { force, by })
       const changes = stopChanges(job, force, by)
       if (changes === undefined) return job
       const changed = this.#cacheRow(await this.#deps.store.update(id, job.version, changes))
@@ -183,21 +220,49 @@ export class Jobs {
     throw new AtelierError('VERSION_CONFLICT', 'The job keeps changing. Try again.')
   }
 
-  /** Submits a new job with the same request. With `sameImage`, it keeps the digest. Throws like `getJob` and `submitJob`. */
+  /** Submits a new job with the same request. Throws like `getJob` and `submitJob`. */
   async runAgain(
     user: string,
     id: string,
     once?: Idempotency,
-    { sameImage = false, ...from }: JobSource & { readonly sameImage?: boolean | undefined } = {},
+    choice: JobSource & RepeatChoice = {},
   ): Promise<SubmittedJob> {
     const job = await this.getJob(user, id)
+    const request = await this.repeatedRequest(job, choice)
+    return this.submitJob(user, request, once, { ...choice, links: repeatLinks(job) })
+  }
+
+  /** Returns the request that repeats a job. Throws BAD_REQUEST. */
+  async repeatedRequest(
+    job: WorkbenchJob,
+    { sameImage = false, options }: RepeatChoice,
+  ): Promise<PartialJobRequest> {
     if (sameImage && job.imageDigest === undefined)
       throw new AtelierError(
         'BAD_REQUEST',
         'sameImage: this job has no digest of an image to keep.',
       )
-    const imageDigest = sameImage ? job.imageDigest : undefined
-    return this.submitJob(user, { ...repeatedRequest(job), imageDigest }, once, from)
+    const request = repeatedRequest(job)
+    const replacesProfile = (options?.cpus ?? options?.memoryMib) != null
+    return {
+      ...request,
+      ...(options && { options: { ...request.options, ...options } }),
+      ...(replacesProfile && { profile: null }),
+      imageDigest: sameImage ? job.imageDigest : undefined,
+      after: await this.#deps.predecessors.remaining(job),
+    }
+  }
+
+  /** Returns the job that an earlier request with this key has submitted. Throws IDEMPOTENCY_KEY_REUSED. */
+  async findReplay(user: string, once: Idempotency | undefined): Promise<WorkbenchJob | undefined> {
+    if (once === undefined) return undefined
+    await this.#deps.gate.wait(TAKE_BACK_MS)
+    const earlier = await this.#deps.store.submittedWith(user, once.key)
+    if (earlier === undefined) return undefined
+    if (earlier.fingerprint !== once.fingerprint) throw new AtelierError('IDEMPOTENCY_KEY_REUSED')
+    this.#cacheRow(earlier.job)
+    this.#deps.reconcile()
+    return earlier.job
   }
 
   /** Validates a request, and returns it with its user and cluster, and with what the user's limits grant to it. */
@@ -210,17 +275,6 @@ export class Jobs {
     const cluster = other ?? request.cluster ?? this.#deps.defaultCluster
     await this.#requireCluster(cluster)
     return { request: { ...request, user, cluster }, granted, maxUnfinished }
-  }
-
-  async #replay(user: string, once: Idempotency | undefined): Promise<WorkbenchJob | undefined> {
-    if (once === undefined) return undefined
-    await this.#deps.gate.wait(TAKE_BACK_MS)
-    const earlier = await this.#deps.store.submittedWith(user, once.key)
-    if (earlier === undefined) return undefined
-    if (earlier.fingerprint !== once.fingerprint) throw new AtelierError('IDEMPOTENCY_KEY_REUSED')
-    this.#cacheRow(earlier.job)
-    this.#deps.reconcile()
-    return earlier.job
   }
 
   // If the Launcher does not respond, accept the name; the job then waits for the Launcher.
@@ -236,22 +290,4 @@ export class Jobs {
     if (row !== undefined) this.#deps.unfinished.apply([row])
     return row
   }
-}
-
-/** Returns the changes that stop a job; undefined if it is already stopping or has ended. */
-function stopChanges(job: WorkbenchJob, force: boolean, by: Stopper): JobChanges | undefined {
-  const { state, desired, submittedAt } = job
-  if (isFinalJob(state)) return undefined
-  const wanted = force || desired === 'killed' ? 'killed' : 'stopped'
-  const endedAt = new Date()
-  const stop = {
-    desired: wanted,
-    ...(by === 'owner' && desired === 'running' && { isStoppedByOwner: true as const }),
-  } as const
-  if (state === 'Lost') {
-    return { ...stop, state: 'Killed', reason: stoppedWhileLost(by), endedAt }
-  }
-  const reason = stoppedBy(by, 'Stopped')
-  if (submittedAt === null) return { ...stop, state: 'Canceled', reason, endedAt }
-  return wanted === desired ? undefined : { ...stop, reason }
 }

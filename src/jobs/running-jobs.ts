@@ -1,4 +1,5 @@
 import { EventEmitter } from 'node:events'
+import { type WaitingLine, WaitingLines } from './queue/waiting-lines.ts'
 import { isFinalJob, type WorkbenchJob } from './workbench-job.ts'
 
 /** Events of the cache: a new, changed or ended job. */
@@ -18,6 +19,8 @@ const LATE_MS = 10 * 60_000
  */
 export class RunningJobs extends EventEmitter<RunningJobEvents> {
   readonly #jobs = new Map<string, WorkbenchJob>()
+  readonly #submitted = new Map<string, WorkbenchJob>()
+  readonly #waiting = new WaitingLines()
   /** When each job was last updated here, in ms. */
   readonly #learnt = new Map<string, number>()
   readonly #ended = new Map<string, Stage & { readonly at: number }>()
@@ -37,14 +40,34 @@ export class RunningJobs extends EventEmitter<RunningJobEvents> {
     return [...this.#jobs.values()]
   }
 
+  /** Returns the jobs that were submitted to the Launcher and have not ended. */
+  submitted(): readonly WorkbenchJob[] {
+    return [...this.#submitted.values()]
+  }
+
+  /** Returns the lines of the jobs that wait to be submitted to the Launcher. */
+  lines(): readonly WaitingLine[] {
+    return this.#waiting.all()
+  }
+
+  get hasWaiting(): boolean {
+    return this.#jobs.size > this.#submitted.size
+  }
+
+  /** Returns the line in which a job waits; undefined if it does not. */
+  lineOf(id: string): WaitingLine | undefined {
+    const job = this.#jobs.get(id)
+    return job?.submittedAt === null ? this.#waiting.lineOf(job) : undefined
+  }
+
   /** Counts the user's jobs that were submitted to the Launcher and have not ended. */
   running(user: string): number {
-    return this.all().filter((job) => job.user === user && job.submittedAt !== null).length
+    return this.submitted().filter((job) => job.user === user).length
   }
 
   /** Counts the user's jobs that wait to be submitted to the Launcher. */
   waiting(user: string): number {
-    return this.all().filter((job) => job.user === user && job.submittedAt === null).length
+    return this.lines().reduce((sum, line) => sum + (line[0].user === user ? line.length : 0), 0)
   }
 
   /**
@@ -61,18 +84,26 @@ export class RunningJobs extends EventEmitter<RunningJobEvents> {
         continue
       }
       if (isFinalJob(row.state)) this.#bury(row)
-      else {
-        this.#jobs.set(row.id, row)
-        this.#learnt.set(row.id, performance.now())
-      }
+      else this.#keep(row)
       this.emit('changed', row, known)
     }
   }
 
   /** Removes a job whose row was deleted. */
   remove(id: string): void {
+    const job = this.#jobs.get(id)
+    if (job?.submittedAt === null) this.#waiting.delete(job)
+    this.#submitted.delete(id)
     this.#jobs.delete(id)
     this.#learnt.delete(id)
+  }
+
+  #keep(job: WorkbenchJob): void {
+    this.remove(job.id)
+    this.#jobs.set(job.id, job)
+    this.#learnt.set(job.id, performance.now())
+    if (job.submittedAt === null) this.#waiting.add(job)
+    else this.#submitted.set(job.id, job)
   }
 
   #bury({ id, version, state }: WorkbenchJob): void {

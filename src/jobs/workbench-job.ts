@@ -1,5 +1,5 @@
 import { isFinalStatus, JOB_STATUSES, type JobTask } from '../launcher/service/job.ts'
-import type { ClusterOptions } from '../launcher/cluster-options.ts'
+import type { ResourceOptions } from '../placement/resource-options.ts'
 import type { SessionLimits } from '../placement/session-limits.ts'
 import type { Idempotency } from '../sessions/session-store.ts'
 import type { JobBatch } from './batch/job-batch.ts'
@@ -54,7 +54,7 @@ export interface JobRequest {
   /** The Launcher cluster; null for the default one. */
   readonly cluster: string | null
   /** What the user chose in that cluster; null if nothing. */
-  readonly options: ClusterOptions | null
+  readonly options: ResourceOptions | null
   /** The resource profile; null for the default. */
   readonly profile: string | null
   /** The URL to notify when the job has ended; null for none. */
@@ -63,7 +63,36 @@ export interface JobRequest {
   readonly notify?: Notify
   /** Missing for the defaults. */
   readonly results?: Results | undefined
+  /** How often it is repeated after a failure; missing for never. */
+  readonly retries?: number
 }
+
+/** The place of a job in its sweep. */
+export interface SweepRow {
+  /** From 0. */
+  readonly index: number
+  readonly size: number
+  readonly values: readonly (readonly [name: string, value: string])[]
+}
+
+/** How a job is related to others. A field is missing if it does not apply. */
+export interface JobLinks {
+  /** The job that has submitted it. */
+  readonly parent?: string
+  /** The id of its sweep. */
+  readonly sweep?: string
+  readonly sweepRow?: SweepRow
+  /** The sweeps and first jobs that must have succeeded before it starts. */
+  readonly after?: readonly string[]
+  /** The job that it repeats, as a retry or by "Run again". */
+  readonly repeats?: string
+  /** The job with which these repetitions began. The newest of them stands for all. */
+  readonly firstJob?: string
+  /** 2 for the first retry. */
+  readonly attempt?: number
+}
+
+export const MAX_RETRIES = 20
 
 export const HTML_FORMS = ['with-code', 'without-code'] as const
 
@@ -89,11 +118,13 @@ export interface Notify {
 }
 
 /** A Workbench job, which runs a script or command to its end: a row of the jobs table. */
-export interface WorkbenchJob extends JobRequest {
+export interface WorkbenchJob extends JobRequest, JobLinks {
   readonly id: string
   readonly user: string
   /** The granted resource limits. */
   readonly limits: SessionLimits | null
+  /** Set if its user has chosen another profile than the default one, so that it waits until these limits fit. */
+  readonly requestsLimits?: true
   /** What the `#SBATCH` lines of its script meant at the submission; missing if it has none. */
   readonly batch?: JobBatch
   /** Names the text of its file as it was submitted; missing if the file was too large or could not be read. */
@@ -102,6 +133,12 @@ export interface WorkbenchJob extends JobRequest {
   readonly imageDigest?: string
   /** Set while it waits for something else than its user's limit, so that later jobs of the user may start first. */
   readonly standsAside?: boolean
+  /** Set while it waits for a place in its user's limit, or for room. A node that has the room may take it. */
+  readonly lacks?: 'place' | 'room' | null
+  /** The end of the pause before a retry. */
+  readonly notBefore?: Date
+  /** The retry that its end has caused. */
+  readonly retryJob?: string
   /** The schedule that submitted the job, and the scheduled time; null for other jobs. */
   readonly schedule: string | null
   readonly tick: Date | null
@@ -123,6 +160,8 @@ export interface WorkbenchJob extends JobRequest {
   readonly desired: JobDesire
   /** Set if its owner was the first to stop it. */
   readonly isStoppedByOwner?: true
+  /** True if a maintenance or its time limit has stopped it, and no person has. */
+  readonly isStoppedByLimit?: boolean
   readonly state: JobState
   /**
    * Why it is in this state, for example why it waits, as a sentence for its owner; null if there
@@ -160,6 +199,13 @@ export interface WorkbenchJob extends JobRequest {
   readonly outputBytes: number | null
   /** When the output was deleted because its retention time was over. */
   readonly outputRemovedAt: Date | null
+}
+
+/** Returns the links of a job without its other fields. */
+export function linksOf(job: JobLinks): JobLinks {
+  const { parent, sweep, sweepRow, after, repeats, firstJob, attempt } = job
+  const links = Object.entries({ parent, sweep, sweepRow, after, repeats, firstJob, attempt })
+  return Object.fromEntries(links.filter(([, value]) => value !== undefined))
 }
 
 /** Returns whether a job in this state has ended for good. A Lost job may come back. */

@@ -12,8 +12,11 @@ export const PROTOCOL = 1
  *
  * - 0: the releases that record no level
  * - 4: release 0.5.0
+ * - 5: sweeps, steps and retries
  */
-export const PROTOCOL_LEVEL = 4
+export const PROTOCOL_LEVEL = 5
+
+export const GROUPS_LEVEL = 5
 
 /** The lowest level beside which this node runs. `tooOldError` names its release. */
 export const MIN_PROTOCOL_LEVEL = 4
@@ -94,6 +97,8 @@ export interface NodeRow {
   readonly gpus?: GpuReport
   /** The memory of its server; missing if it does not report it. */
   readonly memory?: { readonly totalBytes: number; readonly availableBytes: number }
+  /** The processors and the memory of its server; missing if it does not report them. */
+  readonly size?: { readonly cpus: number; readonly memoryBytes: number }
   /** Why its server cannot start work, as a sentence; missing if its checks pass. */
   readonly startProblem?: string
   /** When failed starts last put it behind all other nodes; missing if a start has succeeded since. */

@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Membership } from '../../cluster/index.ts'
 import { systemCode } from '../errors.ts'
 import type { Log } from '../log.ts'
+import { serverMemory } from '../system/linux/memory-shares.ts'
 import type { Task } from '../system/task.ts'
 import type { SessionCache } from '../sessions/session-cache.ts'
 import type { SessionStore } from '../sessions/session-store.ts'
@@ -144,7 +145,7 @@ export class NodeLease {
         databaseMs: this.#databaseMs,
         listening: this.#deps.listening(),
         clockAheadMs: this.#clockAheadMs,
-        availableMemoryBytes: freemem(),
+        availableMemoryBytes: Math.min(freemem(), serverMemory()),
       })
       .catch((error: unknown) => {
         this.#deps.log.warn({ err: error }, 'cannot renew the lease of this node')

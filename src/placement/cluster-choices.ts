@@ -85,9 +85,12 @@ export function clusterChoice(
     isDefault,
     isExternal,
     nodeGpus,
+    hasQueue = false,
   }: Pick<ClusterChoice, 'name' | 'isDefault'> & {
     /** True if it runs jobs on other hosts than those of Atelier. */
     readonly isExternal: boolean
+    /** True for jobs on Atelier's own servers, which wait for what they request. */
+    readonly hasQueue?: boolean
     /** The GPUs of all nodes, and the `most` of one. The responding node's own plugin may have none. */
     readonly nodeGpus?: { readonly supply: GpuSupply; readonly most: number } | undefined
   },
@@ -132,11 +135,11 @@ export function clusterChoice(
     ...(offers.imageDetails && { imageDetails: offers.imageDetails }),
     anyImage: info.supportsContainers && info.allowUnknownImages,
     isElsewhere: isExternal || queueDetails.length > 0,
-    timeLimits: info.config.some((setting) => setting.name === 'timeLimitSeconds'),
+    timeLimits: hasQueue || info.config.some((setting) => setting.name === 'timeLimitSeconds'),
     ...(offers.decides === true && { decides: true }),
     ...(nodeGpus && { nodeGpus: { ...nodeGpus.supply, custom } }),
-    // On Atelier's own servers users choose only if an administrator has configured it.
-    custom: isExternal ? custom : custom && limits.customResources === true,
+    // For sessions on Atelier's own servers, users choose only if an administrator has configured it.
+    custom: isExternal || hasQueue ? custom : custom && limits.customResources === true,
   }
 }
 
@@ -229,7 +232,8 @@ export function optionProblems(
     add(field, `${where} allows at most ${words(limit)}.`)
   }
   for (const field of ELSEWHERE) {
-    if (options[field] != null && !cluster.isElsewhere) {
+    const isOffered = field === 'timeLimitSeconds' && cluster.timeLimits
+    if (options[field] != null && !cluster.isElsewhere && !isOffered) {
       add(field, `${cluster.name} does not support this option.`)
     }
   }

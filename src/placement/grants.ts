@@ -121,6 +121,8 @@ interface Grant extends GrantedResources {
 }
 
 interface JobGrant extends GrantedResources {
+  /** Set for another profile than the default one. */
+  readonly requestsLimits?: true
   /** Maximum number of running and waiting jobs of the user; null for unlimited. */
   readonly maxUnfinished: number | null
 }
@@ -158,7 +160,13 @@ export class Grants {
     const limits = await this.#deps.limits.of(user)
     const request = typeof wanted === 'object' && wanted !== null ? wanted : { profile: wanted }
     const resources = await this.#resources(user, request, limits)
-    return { ...resources, maxUnfinished: maxUnfinishedJobs(limits) }
+    const [standard] = await this.#deps.profiles.list(user)
+    const isChosen = request.profile !== null && request.profile !== standard?.name
+    return {
+      ...resources,
+      ...(isChosen && { requestsLimits: true }),
+      maxUnfinished: maxUnfinishedJobs(limits),
+    }
   }
 
   async #resources(
@@ -188,7 +196,7 @@ export class Grants {
 }
 
 /** Default limit of waiting jobs; every node keeps them in memory. */
-const MAX_WAITING = 1000
+const MAX_WAITING = 2000
 
 /**
  * Returns the maximum number of running and waiting jobs for these limits. If no job may run, none

@@ -17,6 +17,7 @@ import { TokensPage } from './tokens/tokens-page.tsx'
 const JobPage = pageLater(async () => (await import('./jobs/detail/job-page.tsx')).JobPage)
 
 // Loaded on demand: sessions and jobs do not need what shows files.
+const SweepPage = pageLater(async () => (await import('./jobs/sweep/sweep-page.tsx')).SweepPage)
 const FilesPage = pageLater(async () => (await import('./files/page/files-page.tsx')).FilesPage)
 const ViewPage = pageLater(async () => (await import('./files/view/view-page.tsx')).ViewPage)
 const VersionsPage = pageLater(
@@ -88,6 +89,7 @@ export function App(): ReactNode {
               <Route path="/sessions/:id/ssh">{({ id }) => <SshPage id={id} />}</Route>
               <Route path="/sessions/:id">{({ id }) => <StartPage key={id} id={id} />}</Route>
               <Route path="/jobs/:id">{({ id }) => <JobPage key={id} id={id} />}</Route>
+              <Route path="/sweeps/:id">{({ id }) => <SweepPage key={id} id={id} />}</Route>
               <Route path="/schedules/:id/result">{({ id }) => <LatestResultPage id={id} />}</Route>
               <Route component={NotFoundPage} />
             </Switch>

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events'
 import { statSync } from 'node:fs'
-import { availableParallelism, hostname, totalmem } from 'node:os'
+import { availableParallelism, hostname } from 'node:os'
 import { nanoid } from 'nanoid'
 import {
   gossipKey,
@@ -28,6 +28,7 @@ import {
 } from '../nodes/own-addresses.ts'
 import { KnownNodes, seedsOf } from '../nodes/known-nodes.ts'
 import { NodeLease } from '../nodes/node-lease.ts'
+import { serverMemory } from '../system/linux/memory-shares.ts'
 import { gossipFallback } from '../nodes/peers/gossip-fallback.ts'
 import type { PeerClient } from '../nodes/peers/peer-client.ts'
 import { replaceServer } from '../nodes/recovery/replace-server.ts'
@@ -136,7 +137,7 @@ export async function joinCluster(deps: JoinDeps): Promise<JoinedNode> {
       installation,
       gossipAddress: place === undefined ? null : '',
       lease: config.cluster.lease_seconds * 1000,
-      capacity: { processors: availableParallelism(), memoryBytes: totalmem() },
+      capacity: { processors: availableParallelism(), memoryBytes: serverMemory() },
       isReplaceable,
       serverBoot: boot,
       // systemd creates this folder at its start. In a container, the uptime is that of the host.

@@ -217,6 +217,7 @@ async function startServices(
     user: signIn.users,
     node: joined.nodes,
     notice: subjects.notices,
+    jobs: { changed: () => work.jobReader.resync(), resync: () => undefined },
     missed: { changed: () => tasks.hint('read-locations'), resync: () => undefined },
   })
   subjects.sessionSubject.usage.start()

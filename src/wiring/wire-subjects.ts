@@ -160,6 +160,7 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
     versions,
     workbenchJobs,
     jobExtras,
+    requireGroups: jobSubject.requireGroups,
     launcher,
     images,
     externalClusters,

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { TEXT_BYTES } from '../../jobs/requests/submitted-text.ts'
 import { MAX_READER_FILES } from '../../jobs/mail/reader-files.ts'
-import { HTML_FORMS, JOB_KINDS } from '../../jobs/workbench-job.ts'
+import { HTML_FORMS, JOB_KINDS, MAX_RETRIES } from '../../jobs/workbench-job.ts'
 import { describedAs } from '../json-schemas.ts'
 import { resourceOptions } from '../../placement/resource-options.ts'
 import { lineOfText } from '../request-fields.ts'
@@ -103,6 +103,19 @@ const common = {
     .nullable()
     .default(null)
     .describe('The URL to notify when the job has ended; null for none.'),
+  after: z
+    .array(text(64).min(1))
+    .max(100)
+    .optional()
+    .describe(
+      'The ids of your jobs and sweeps that must succeed before it starts. A schedule has none.',
+    ),
+  retries: z
+    .int()
+    .min(0)
+    .max(MAX_RETRIES)
+    .optional()
+    .describe('How often it is repeated after a failure, each time as a new job. Default: 0.'),
   notify: notifyFields.optional().describe('What the job sends at its end.'),
   results: z
     .strictObject({
@@ -147,6 +160,17 @@ export const jobBody = describedAs(
     ])
     .meta({ id: 'SubmitJob', description: 'A job to run: either a script or a command.' }),
 )
+
+export const runAgainBody = z
+  .strictObject({
+    options: z
+      .strictObject(
+        resourceOptions.pick({ cpus: true, memoryMib: true, timeLimitSeconds: true }).shape,
+      )
+      .optional()
+      .describe('Replaces these resources. Processors or memory also replace a profile.'),
+  })
+  .meta({ id: 'RunAgain', description: 'What a repetition changes.' })
 
 export const stopBody = z
   .strictObject({

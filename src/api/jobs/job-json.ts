@@ -7,7 +7,14 @@ import {
   type WorkbenchJob,
 } from '../../jobs/workbench-job.ts'
 import type { Maintenance } from '../../nodes/maintenance/maintenance.ts'
-import { numberOrNull, textList, textOrNull, time, trueOrMissing } from '../response-fields.ts'
+import {
+  numberOrNull,
+  optionalText,
+  textList,
+  textOrNull,
+  time,
+  trueOrMissing,
+} from '../response-fields.ts'
 import { deadlineResponse, deadlineJson } from '../sessions/session-json.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { resourceOptions } from '../../placement/resource-options.ts'
@@ -15,6 +22,9 @@ import { type ClusterOutlook, NO_OUTLOOK, outlookFields } from '../sessions/clus
 import { directiveResponse } from './job-directives.ts'
 import { plainName } from '../../jobs/requests/job-variables.ts'
 import { notifyFields, resultFields } from './job-bodies.ts'
+import { sweepCounts, sweepValues } from './sweep-json.ts'
+import type { QueuePlace } from '../../jobs/queue/queue-place.ts'
+import { withPlace } from '../../jobs/queue/wait-sentences.ts'
 
 export const jobResponse = z
   .object({
@@ -62,6 +72,23 @@ export const jobResponse = z
     schedule: textOrNull.describe('The schedule that submitted the job.'),
     tick: time.nullable().describe('The scheduled time.'),
     session: textOrNull.describe('The session from which the job was submitted.'),
+    parent: optionalText.describe('The job that has submitted it.'),
+    sweep: z
+      .object({
+        id: z.string(),
+        index: z.int().describe('Its row, from 0.'),
+        size: z.int(),
+        values: sweepValues,
+        counts: sweepCounts.optional().describe('Only in a list with `onePerSweep`.'),
+      })
+      .optional()
+      .describe('Its place in a sweep.'),
+    after: textList.optional().describe('The jobs and sweeps that must succeed before it starts.'),
+    repeats: optionalText.describe('The job that it repeats, as a retry or by "Run again".'),
+    firstJob: optionalText.describe('The job with which these repetitions began.'),
+    retries: z.int().optional().describe('How often it is repeated after a failure.'),
+    attempt: z.int().optional().describe('2 for the first retry; missing for a first attempt.'),
+    retryJob: optionalText.describe('The retry that follows this attempt.'),
     node: z.string().describe('The name of the node whose Launcher runs it.'),
     ...outlookFields,
     state: z
@@ -117,6 +144,8 @@ export interface JobExtras {
   }
   /** False while the job's node does not respond. */
   isReachable(job: WorkbenchJob): boolean
+  /** Returns the place of a job that waits for its node. */
+  placeOf?(job: WorkbenchJob): QueuePlace | undefined
   /** Knows why jobs in other Launcher clusters wait, and when they end. */
   readonly outlook?: ClusterOutlook
   readonly maintenance?: Pick<Maintenance, 'ofJob'>
@@ -132,18 +161,32 @@ export function jobJson(job: WorkbenchJob, extras: JobExtras): JobJson {
     textDigest: _digest,
     followsFirstLine: _follows,
     isStoppedByOwner: _byOwner,
+    isStoppedByLimit: _byLimit,
+    requestsLimits: _requests,
+    standsAside: _aside,
+    lacks: _lacks,
+    notBefore: _notBefore,
+    sweep,
+    sweepRow,
     batch,
     ...reported
   } = job
   const { environment, keptEnvironment: _kept, limits, createdAt, stateAt, ...rest } = reported
   const known = isFinalJob(job.state) ? undefined : extras.outlook?.of(job)
+  const { reason = job.reason, ahead } = extras.placeOf?.(job) ?? {}
   // A job that waits has a reason, and may start only after the maintenance.
-  const mayRun = job.desired === 'running' && (job.submittedAt !== null || job.reason === null)
+  const mayRun = job.desired === 'running' && (job.submittedAt !== null || reason === null)
   const deadline = mayRun && !isFinalJob(job.state) ? extras.maintenance?.ofJob(job) : undefined
   return {
     ...rest,
     ...(deadline && { maintenance: deadlineJson(deadline) }),
     ...(known ?? NO_OUTLOOK),
+    reason,
+    ...(reason !== null && ahead !== undefined && { waitsFor: withPlace(reason, ahead) }),
+    ...(sweep &&
+      sweepRow && {
+        sweep: { ...sweepRow, id: sweep, values: Object.fromEntries(sweepRow.values) },
+      }),
     host: job.host ?? known?.host ?? null,
     ...(batch !== undefined && batch.isUnread !== true && { directives: batch.directives }),
     ...(batch?.applied && { chosen: batch.applied.chosen }),

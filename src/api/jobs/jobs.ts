@@ -17,8 +17,10 @@ import {
   queryFlag,
 } from '../request-fields.ts'
 import { checkChoice, type ClusterChoiceDeps } from '../sessions/cluster-choices.ts'
-import { jobBody, stopBody } from './job-bodies.ts'
-import { jobResponse, type JobExtras, jobJson } from './job-json.ts'
+import type { Sweep } from '../../jobs/groups/group-store.ts'
+import type { Sweeps } from '../../jobs/groups/sweeps.ts'
+import { jobBody, runAgainBody, stopBody } from './job-bodies.ts'
+import { jobResponse, type JobExtras, type JobJson, jobJson } from './job-json.ts'
 import { requestedUsers, type Caller, isByRole, keptWork } from '../others.ts'
 import { stopJobFor } from '../stops.ts'
 import { jobFor } from './others-jobs.ts'
@@ -27,6 +29,7 @@ import { withoutOutput } from '../../jobs/job-sentences.ts'
 
 export interface JobDeps extends ClusterChoiceDeps {
   readonly workbenchJobs: Jobs
+  readonly sweeps: Sweeps
   readonly jobExtras: JobExtras
 }
 
@@ -61,8 +64,12 @@ const listJobs = {
     cluster: word.optional().describe('Filter by Launcher cluster.'),
     node: word.optional().describe('Filter by node.'),
     schedule: word.optional().describe('Filter by the schedule that submitted them.'),
+    sweep: word.optional().describe('Filter by sweep. This includes earlier attempts.'),
+    onePerSweep: queryFlag(
+      'List only one matching job of each sweep, with the `counts` of that sweep.',
+    ),
     q: querySearch.describe(
-      'Only jobs whose name, script, id or `clusterJobId` contains this text.',
+      'Only jobs whose name, script, id, sweep or `clusterJobId` contains this text.',
     ),
     from: day.optional().describe('Only jobs submitted at this time or later.'),
     to: day.optional().describe('Only jobs submitted before this time.'),
@@ -84,7 +91,7 @@ const submitted = {
   },
 } as const
 
-const refusals = [
+export const JOB_REFUSALS = [
   'COMMAND_UNKNOWN',
   'PROFILE_UNKNOWN',
   'CLUSTER_UNKNOWN',
@@ -104,7 +111,7 @@ const submitJob = {
   headers: { 'idempotency-key': idempotencyKey.optional() },
   body: jobBody,
   readBody: bodyParser({ enableTypes: ['json'], jsonLimit: '1mb', onError: unreadableBody }),
-  errors: refusals,
+  errors: JOB_REFUSALS,
   responses: submitted,
 } as const
 
@@ -152,7 +159,8 @@ const runJobAgain = {
       "Use the job's `imageDigest` instead of the current version of its image.",
     ),
   },
-  errors: ['JOB_NOT_FOUND', ...refusals],
+  body: runAgainBody.optional(),
+  errors: ['JOB_NOT_FOUND', ...JOB_REFUSALS],
   responses: submitted,
 } as const
 
@@ -169,7 +177,7 @@ export function jobRoutes(api: Api, deps: JobDeps): void {
 
   // The URL of a webhook can contain a secret, so only the owner sees it.
   const shownTo = (reader: Caller, job: WorkbenchJob) => ({
-    ...jobJson(job, extras),
+    ...jobJson(isByRole(reader, job) ? withoutValues(job) : job, extras),
     webhook: job.user === reader.user ? job.webhook : null,
     ...(isByRole(reader, job) && {
       args: [],
@@ -191,6 +199,7 @@ export function jobRoutes(api: Api, deps: JobDeps): void {
       limit,
       cursor,
       user,
+      onePerSweep,
       ...query
     } = request.query
     const after = cursor === undefined ? undefined : readCursor(cursor, SORT)
@@ -202,6 +211,7 @@ export function jobRoutes(api: Api, deps: JobDeps): void {
       outcomes,
       failed: failed && failed === 'true',
       text,
+      onePerSweep: onePerSweep === 'true',
       createdFrom: from,
       createdBefore: to,
       after: after && { createdAt: new Date(after.time), id: after.id },
@@ -210,11 +220,15 @@ export function jobRoutes(api: Api, deps: JobDeps): void {
     })
     const items = found.slice(0, limit)
     await extras.outlook?.refresh(items.filter(({ state }) => !isFinalJob(state)))
+    const sweepIds = onePerSweep === 'true' ? items.flatMap(({ sweep }) => sweep ?? []) : []
+    const sweeps = new Map(
+      (await deps.sweeps.findSweeps(sweepIds)).map((sweep) => [sweep.id, sweep]),
+    )
     const last = found.length > limit ? items.at(-1) : undefined
     return {
       status: 200,
       body: {
-        items: items.map((job) => shownTo(request, job)),
+        items: items.map((job) => withCounts(shownTo(request, job), sweeps.get(job.sweep ?? ''))),
         next: last === undefined ? null : cursorAfter(last),
       },
     }
@@ -222,13 +236,7 @@ export function jobRoutes(api: Api, deps: JobDeps): void {
 
   api.add('jobs', submitJob, async ({ user, session, origin, body, headers, ctx }) => {
     const once = onceOf(headers['idempotency-key'], ctx.request.body)
-    if (body.cluster !== null || body.options !== null) {
-      await checkChoice(user, 'jobs', body, deps)
-    }
-    const { script, textBase64 } = body
-    const text =
-      script === null || textBase64 === undefined ? undefined : Buffer.from(textBase64, 'base64')
-    const request = withReadersDefault({ ...body, text })
+    const request = await toJobRequest(user, body, deps)
     return reported(await jobs.submitJob(user, request, once, { session, origin }))
   })
 
@@ -244,14 +252,36 @@ export function jobRoutes(api: Api, deps: JobDeps): void {
     return { status: 202, body: shownTo(request, stopped) }
   })
 
-  api.add('jobs', runJobAgain, async ({ user, session, origin, params, query, headers }) => {
-    const kept = query.sameImage === 'true' && { sameImage: true }
+  api.add('jobs', runJobAgain, async ({ user, session, origin, params, query, headers, body }) => {
+    const kept = { ...(query.sameImage === 'true' && { sameImage: true }), ...body }
     const once = onceOf(headers['idempotency-key'], { runAgain: params.id, ...kept })
     return reported(await jobs.runAgain(user, params.id, once, { session, origin, ...kept }))
   })
 }
 
-function onceOf(key: string | undefined, body: unknown) {
+/** Checks the choices in a body, and returns its request. Throws like `checkChoice`. */
+export async function toJobRequest(
+  user: string,
+  body: z.output<typeof jobBody>,
+  deps: ClusterChoiceDeps,
+) {
+  if (body.cluster !== null || body.options !== null) await checkChoice(user, 'jobs', body, deps)
+  const { script, textBase64 } = body
+  const text =
+    script === null || textBase64 === undefined ? undefined : Buffer.from(textBase64, 'base64')
+  return withReadersDefault({ ...body, text })
+}
+
+/** The values of a sweep are arguments, which roles do not see. */
+function withoutValues(job: WorkbenchJob): WorkbenchJob {
+  return job.sweepRow ? { ...job, sweepRow: { ...job.sweepRow, values: [] } } : job
+}
+
+function withCounts(job: JobJson, sweep: Sweep | undefined): JobJson {
+  return job.sweep && sweep ? { ...job, sweep: { ...job.sweep, counts: sweep.counts } } : job
+}
+
+export function onceOf(key: string | undefined, body: unknown) {
   return key === undefined ? undefined : { key, fingerprint: fingerprintOf(body) }
 }
 

@@ -26,13 +26,21 @@ const missed = z
 const overlap = z
   .enum(OVERLAP_RULES)
   .describe('What to do if the previous run is still going: skip the new run, or run both.')
+const follows = z
+  .string()
+  .min(1)
+  .max(64)
+  .describe('Instead of `cron`: the id of your schedule after whose successful jobs this one runs.')
 const enabled = z.boolean().describe('False if the schedule is paused.')
 const name = lineOfText(100).describe('A name of your choice. Default: the name of what it runs.')
+
+const ONE_TIMING = { path: ['cron'], error: 'give either cron or follows' }
 
 export const createScheduleBody = z
   .strictObject({
     name: name.default(''),
-    cron,
+    cron: cron.optional(),
+    follows: follows.optional(),
     timeZone: timeZone.default('UTC'),
     missed: missed.default('skip'),
     overlap: overlap.default('skip'),
@@ -43,12 +51,18 @@ export const createScheduleBody = z
     path: ['request', 'textBase64'],
     error: 'a schedule reads its file for each run',
   })
+  .refine(({ request }) => request.after === undefined, {
+    path: ['request', 'after'],
+    error: 'a schedule waits for no job. To run it after another schedule, set follows',
+  })
+  .refine((body) => (body.cron === undefined) !== (body.follows === undefined), ONE_TIMING)
   .meta({ id: 'CreateSchedule', description: 'A new schedule.' })
 
 export const changeScheduleBody = z
   .strictObject({
     name: name.min(1),
     cron,
+    follows,
     timeZone,
     missed,
     overlap,
@@ -56,6 +70,7 @@ export const changeScheduleBody = z
     request: jobChanges(),
   })
   .partial()
+  .refine((body) => body.cron === undefined || body.follows === undefined, ONE_TIMING)
   .meta({
     id: 'ChangeSchedule',
     description:
@@ -68,7 +83,7 @@ function jobChanges(): z.ZodType<RequestEdit, RequestEdit> {
   const environment = z
     .record(keyType, valueType.nullable())
     .describe('Environment variables to set; null removes one.')
-  const { textBase64: _, ...shape } = jobBody.shape
+  const { textBase64: _, after: _after, ...shape } = jobBody.shape
   const fields = Object.entries({ ...shape, environment }).map(([key, schema]) => {
     const plain: z.ZodType =
       schema instanceof z.ZodDefault ? (schema.unwrap() as z.ZodType) : schema

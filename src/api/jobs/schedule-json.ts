@@ -12,7 +12,8 @@ export const scheduleResponse = z
     id: z.string(),
     user: z.string().describe('The owner.'),
     name: z.string().describe('The name that the owner gave it.'),
-    cron: z.string(),
+    cron: z.string().describe('Empty if it follows another schedule.'),
+    follows: z.string().nullish().describe('The schedule after whose successful jobs it runs.'),
     timeZone: z.string(),
     missed: z.enum(MISSED_RULES),
     overlap: z.enum(OVERLAP_RULES),
@@ -35,6 +36,7 @@ export const scheduleResponse = z
         webhook: true,
         notify: true,
         results: true,
+        retries: true,
       })
       .describe('The job that runs each time.'),
     pythonEnvironment: optionalText.describe(

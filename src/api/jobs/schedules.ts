@@ -106,7 +106,7 @@ const removeSchedule = {
   summary: 'Remove a schedule; its jobs keep running',
   description: 'Administrators with the scope "admin" can remove the schedules of other users.',
   params,
-  errors: ['SCHEDULE_NOT_FOUND'],
+  errors: ['SCHEDULE_NOT_FOUND', 'STATE_CHANGED'],
   responses: { 204: { description: 'The schedule was removed.' } },
 } as const
 
@@ -158,7 +158,12 @@ export function scheduleRoutes(api: Api, deps: ScheduleDeps & AuditedDeps): void
     if (body.request.cluster !== null || body.request.options !== null) {
       await checkChoice(user, 'jobs', body.request, deps)
     }
-    const schedule = await schedules.createSchedule(user, body, once, origin)
+    const schedule = await schedules.createSchedule(
+      user,
+      { ...body, cron: body.cron ?? '' },
+      once,
+      origin,
+    )
     recordRequest(deps, ctx, { action: 'schedule.created', user, details: detailsOf(schedule) })
     return {
       status: 201,

@@ -119,7 +119,13 @@ export async function clustersFor(
     const isExternal = externalClusters.isShared(name)
     const mostGpus = gpuPool.maxGpus(name)
     const nodeGpus = mostGpus === 0 ? undefined : { supply: gpuPool.supply(), most: mostGpus }
-    const cluster = { name, isDefault, isExternal, nodeGpus }
+    const cluster = {
+      name,
+      isDefault,
+      isExternal,
+      nodeGpus,
+      hasQueue: what === 'jobs' && name === LOCAL_CLUSTER,
+    }
     const whole = info && withOffers({ ...info, images: images.namesIn(name) ?? info.images })
     return clusterChoice(cluster, whole, limits, offered)
   })
@@ -161,9 +167,7 @@ export async function checkChoice(
     const message = `There is no Launcher cluster with this name. Available: ${known}.`
     throw new AtelierError('CLUSTER_UNKNOWN', message)
   }
-  // On Atelier's own servers, the time limit of a job decides whether it starts before a maintenance.
-  const unchecked = what === 'jobs' && cluster.name === LOCAL_CLUSTER && { timeLimitSeconds: null }
-  const problems = optionProblems(cluster, { ...options, ...unchecked })
+  const problems = optionProblems(cluster, options ?? {})
   if (problems.length === 0) return
   const said = problems.map(({ field, message }) => `options.${field}: ${message}`)
   throw new AtelierError('BAD_REQUEST', said.join('; '))

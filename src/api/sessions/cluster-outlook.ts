@@ -16,7 +16,7 @@ export const outlookFields = {
   waitsFor: z
     .string()
     .nullable()
-    .describe('Why it waits in its Launcher cluster, as a sentence; null if it does not wait.'),
+    .describe('Why it waits in its queue, as a sentence; null if it does not wait there.'),
   expectedStart: time.describe('When its Launcher cluster expects to start it; null if unknown.'),
   endsAt: time.describe('When its time limit ends it; null if it has none.'),
 }

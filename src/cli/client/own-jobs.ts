@@ -1,19 +1,14 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
-import { jobOutcome } from '../../jobs/job-outcome.ts'
 import { jobTask } from '../../launcher/job-array.ts'
 import type { JobTask } from '../../launcher/service/job.ts'
-import { formatTime } from '../../system/formats/format-time.ts'
-import { ownCommand } from '../../system/own-command.ts'
 import { CommandFailure } from '../failure.ts'
 import { ApiCalls } from './api-calls.ts'
-import { ambiguity, findNamed } from './find-named.ts'
 import type { Outage } from './outage.ts'
+import { sweepCounts } from './own-sweeps.ts'
 
 const POLL_MS = 300
-/** How many jobs that contain a text are searched for a name or the beginning of an id. */
-const MAX_SEARCHED = 1000
 /** The states that are final for a waiting command. A lost job may return, but no one knows when. */
 export const SETTLED = new Set(['Finished', 'Failed', 'Killed', 'Canceled', 'Lost'])
 
@@ -54,6 +49,20 @@ const jobBody = z.looseObject({
   directives: z
     .array(z.looseObject({ line: z.int(), text: z.string(), effect: z.string(), reason: text }))
     .optional(),
+  sweep: z
+    .looseObject({
+      id: z.string(),
+      size: z.int(),
+      values: z.record(z.string(), z.string()),
+      counts: sweepCounts.optional(),
+    })
+    .optional(),
+  after: z.array(z.string()).optional(),
+  repeats: z.string().optional(),
+  firstJob: z.string().optional(),
+  retries: z.int().optional(),
+  attempt: z.int().optional(),
+  retryJob: z.string().optional(),
   session: text,
   schedule: text,
   state: z.string(),
@@ -73,6 +82,14 @@ const pageBody = z.object({ items: z.array(jobBody), next: text })
 
 const tasksBody = z.object({ items: z.array(jobTask) })
 
+const recordBody = z.object({
+  git: z.object({ commit: z.string(), hasChanges: z.boolean() }).optional(),
+  packages: z
+    .array(z.object({ language: z.string(), name: z.string(), version: z.string() }))
+    .default([]),
+  changes: z.array(z.string()).default([]),
+})
+
 export type OwnJob = z.infer<typeof jobBody>
 
 interface WantedJobs {
@@ -81,6 +98,7 @@ interface WantedJobs {
   readonly user?: string
   /** Text in the name, script or id. */
   readonly q?: string
+  readonly onePerSweep?: 'true'
   readonly limit: number
 }
 
@@ -91,9 +109,9 @@ export class OwnJobs extends ApiCalls {
   }
 
   /** Submits a new job with the same request. With `sameImage`, it keeps the version of its image. */
-  async runAgain(id: string, sameImage = false): Promise<OwnJob> {
+  async runAgain(id: string, sameImage = false, body?: object): Promise<OwnJob> {
     const query = sameImage ? '?sameImage=true' : ''
-    return this.#post(`/api/v1/jobs/${encodeURIComponent(id)}/run-again${query}`)
+    return this.#post(`/api/v1/jobs/${encodeURIComponent(id)}/run-again${query}`, body)
   }
 
   /** Returns jobs, newest first, and whether there are more than the limit. */
@@ -122,34 +140,10 @@ export class OwnJobs extends ApiCalls {
     return jobBody.parse(await this.client.request('GET', `/api/v1/jobs/${encodeURIComponent(id)}`))
   }
 
-  /**
-   * Calls `action` with the id of the job that a user means by an id, a name or the beginning of an id. It tries the text as
-   * an id first, because that needs no right to list jobs, and also finds those of other users.
-   */
-  async withId<T>(text: string, action: (id: string) => Promise<T>): Promise<T> {
-    if (text === '') throw new CommandFailure('JOB_NOT_FOUND', 'The id of the job is empty.')
-    try {
-      return await action(text)
-    } catch (error) {
-      if (!(error instanceof CommandFailure) || error.code !== 'JOB_NOT_FOUND') throw error
-      const { id } = await this.#search(text)
-      if (id === text) throw error
-      return action(id)
-    }
-  }
-
-  /** Like `withId`, for one job after the other. It finds all of several jobs first, so that a mistyped one changes nothing. */
-  async withEach(texts: readonly string[], action: (id: string) => Promise<void>): Promise<void> {
-    const [only] = texts
-    if (only !== undefined && texts.length === 1) return this.withId(only, action)
-    const ids = new Set<string>()
-    for (const text of texts) ids.add((await this.find(text)).id)
-    for (const id of ids) await action(id)
-  }
-
-  /** Returns the job that a user means; see `withId`. */
-  async find(text: string): Promise<OwnJob> {
-    return this.withId(text, (id) => this.get(id))
+  /** Returns what a job has run; nothing if the server cannot say. */
+  async record(id: string): Promise<z.infer<typeof recordBody>> {
+    const path = `/api/v1/jobs/${encodeURIComponent(id)}/record`
+    return recordBody.parse(await this.client.request('GET', path).catch(() => ({})))
   }
 
   /** Stops a job, which may take a moment to end. */
@@ -169,48 +163,42 @@ export class OwnJobs extends ApiCalls {
     await this.client.request('POST', `/api/v1/jobs/${task}/stop`)
   }
 
-  /** Waits until a job has ended or is lost, and returns it. It also waits for a server that does not answer. */
-  async ended(
-    id: string,
-    { outage, signal }: { readonly outage: Outage; readonly signal: AbortSignal },
-  ): Promise<OwnJob> {
-    for (;;) {
-      const job = await this.get(id).catch((error: unknown) => {
-        if (!isPassing(error)) throw error
-        outage.failed(error)
-        return undefined
-      })
-      if (job !== undefined) outage.over()
-      if (job !== undefined && SETTLED.has(job.state)) return job
-      await delay(POLL_MS, undefined, { signal })
-    }
-  }
-
-  async #search(text: string): Promise<OwnJob> {
-    const { items: candidates, hasMore } = await this.list({ q: text, limit: MAX_SEARCHED })
-    const matches = findNamed(candidates, text)
-    if (matches.length > 1) {
-      throw ambiguity('job', text, {
-        matches,
-        describe: (job) => `${formatTime(job.createdAt)}  ${jobOutcome(job)}`,
-      })
-    }
-    const hint = `To see your jobs, run: ${ownCommand('job list')}`
-    if (hasMore) {
-      throw new CommandFailure(
-        'JOB_AMBIGUOUS',
-        `Too many jobs contain ${text}, so use an id. ${hint}`,
-      )
-    }
-    const [job] = matches
-    if (job === undefined)
-      throw new CommandFailure('JOB_NOT_FOUND', `There is no job ${text}. ${hint}`)
-    return job
+  /** Waits until a job has ended or is lost, and returns it. */
+  async ended(id: string, waiting: Waiting): Promise<OwnJob> {
+    return pollUntil(
+      () => this.get(id),
+      ({ state }) => SETTLED.has(state),
+      waiting,
+    )
   }
 
   async #post(path: string, body?: object): Promise<OwnJob> {
     const headers = { 'idempotency-key': randomUUID() }
     return jobBody.parse(await this.client.request('POST', path, body, headers))
+  }
+}
+
+export interface Waiting {
+  readonly outage: Outage
+  readonly signal: AbortSignal
+}
+
+/** Reads something until it `isDone`, and returns it. It also waits for a server that does not answer. */
+export async function pollUntil<T>(
+  read: () => Promise<T>,
+  isDone: (value: T) => boolean,
+  { outage, signal }: Waiting,
+  intervalMs = POLL_MS,
+): Promise<T> {
+  for (;;) {
+    const value = await read().catch((error: unknown) => {
+      if (!isPassing(error)) throw error
+      outage.failed(error)
+      return undefined
+    })
+    if (value !== undefined) outage.over()
+    if (value !== undefined && isDone(value)) return value
+    await delay(intervalMs, undefined, { signal })
   }
 }
 

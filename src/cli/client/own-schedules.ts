@@ -11,6 +11,7 @@ const scheduleBody = z.looseObject({
   id: z.string(),
   name: z.string(),
   cron: z.string(),
+  follows: z.string().nullish(),
   timeZone: z.string(),
   enabled: z.boolean(),
   nextAt: z.string().nullable(),
@@ -33,6 +34,7 @@ const scheduleBody = z.looseObject({
     script: z.string().nullable(),
     command: z.string().nullable(),
     python: z.string().nullish(),
+    retries: z.int().optional(),
     notify: z
       .looseObject({
         documentTo: z.array(z.string()).optional(),

@@ -19,6 +19,7 @@ export interface JobOptions extends VariableOptions {
   readonly webhook?: string
   readonly webhookFormat?: string
   readonly mail?: boolean
+  readonly retries?: number
   // False removes the value from a schedule.
   readonly sendTo?: readonly string[] | false
   readonly sendFile?: readonly string[] | false
@@ -79,7 +80,7 @@ export function toJobFields(context: CliContext, options: Options & JobOptions) 
     ...(keep !== undefined && { keep: keep === false ? null : keep }),
   }
   return {
-    ...withoutMissing({ kernel, python, r, webhook }),
+    ...withoutMissing({ kernel, python, r, webhook, retries: options.retries }),
     ...(workdir !== undefined && { workingDirectory: pathOnServer(context, options, workdir) }),
     ...((env ?? secret ?? options.allowFallback) !== undefined && {
       environment: readEnvironmentOptions(options, context.environment),

@@ -3,6 +3,8 @@ import { jobOutcome } from '../../jobs/job-outcome.ts'
 import type { ApiClient } from '../client/api-client.ts'
 import type { CliContext } from '../context.ts'
 import { CommandFailure, ExitWith } from '../failure.ts'
+import { withWork } from '../client/find-work.ts'
+import { ownCommand } from '../../system/own-command.ts'
 import { followJob } from '../client/follow-job.ts'
 import { connectJobs, type Options, type JobClients } from '../client/job-clients.ts'
 import { directiveNotes, endOf } from './job-texts.ts'
@@ -29,7 +31,16 @@ export async function followLogs(
   options: Omit<Options, 'json'> & LogOptions,
 ): Promise<void> {
   const clients = await connectJobs(context, options)
-  const { id, state, warnings } = await clients.jobs.find(idOrName)
+  const { id, state, warnings } = await withWork(clients, idOrName, {
+    job: (job) => clients.jobs.get(job),
+    sweep: async (sweep) => {
+      await clients.sweeps.get(sweep)
+      throw new CommandFailure(
+        'USAGE',
+        `${idOrName} is a sweep, and each of its jobs has its own output. To list them, run: ${ownCommand(`job show ${sweep}`)}`,
+      )
+    },
+  })
   const from = await firstByte(clients.api, id, options)
   // A node may still be storing the output of a job that has ended.
   const hasEnded = SETTLED.has(state) && state !== 'Lost'
@@ -134,14 +145,28 @@ function patience(
   }
 }
 
-/** Exits with the exit code of the job. */
+/** Follows the retries of a job, and exits with the exit code of its last attempt. */
 async function endAs(
   context: CliContext,
   options: Options,
   id: string,
-  { jobs }: JobClients,
+  clients: JobClients,
 ): Promise<void> {
+  const { jobs } = clients
   const job = await jobs.ended(id, { outage: new Outage(context), signal: context.stopSignal() })
+  if (job.retryJob !== undefined) {
+    context.stderr.write(`atelier: Job ${id} did not succeed. Its retry is ${job.retryJob}.\n`)
+    await follow(context, clients, {
+      id: job.retryJob,
+      from: 0,
+      until: 'end',
+      isJson: options.json === true,
+    })
+    return endAs(context, options, job.retryJob, clients)
+  }
+  if (job.repeats !== undefined)
+    for (const change of (await jobs.record(id)).changes)
+      context.stderr.write(`atelier: Since job ${job.repeats}: ${change}\n`)
   const { code, sentence } = endOf(job)
   if (sentence !== undefined) context.stderr.write(`atelier: ${sentence}\n`)
   if (options.json) context.stdout.write(`${JSON.stringify(job)}\n`)

@@ -2,6 +2,7 @@ import { posix } from 'node:path'
 import { formatTime } from '../../system/formats/format-time.ts'
 import { CommandFailure } from '../failure.ts'
 import type { OwnJob } from '../client/own-jobs.ts'
+import { valueWords } from '../../jobs/groups/sweep-words.ts'
 import { jobOutcome } from '../../jobs/job-outcome.ts'
 import { SECRETS_VARIABLE } from '../../jobs/requests/job-variables.ts'
 import { FALLBACK_VARIABLE } from '../../jobs/requests/allow-fallback.ts'
@@ -56,7 +57,7 @@ export function readEnvironmentOptions(
 }
 
 /** The exit code for a lost job: EX_TEMPFAIL of sysexits(3). */
-const EXIT_LOST = 75
+export const EXIT_LOST = 75
 
 /** Returns the exit code for a job that has ended and, unless it finished normally, a sentence. */
 export function endOf(job: OwnJob): { readonly code: number; readonly sentence?: string } {
@@ -89,6 +90,11 @@ export function jobText(job: OwnJob): string {
     ['Limit', job.endsAt && `ends at ${formatTime(job.endsAt)}`],
     ['Runs', job.script ?? job.command],
     ['Arguments', job.args.length === 0 ? null : JSON.stringify(job.args)],
+    ['Sweep', job.sweep && `${job.sweep.id} ${valueWords(job.sweep.values)}`],
+    ['After', job.after?.join(' ')],
+    ['Attempt', job.retries && `${job.attempt ?? 1} of ${job.retries + 1}`],
+    ['Repeats', job.repeats],
+    ['Retry', job.retryJob],
     ['Variables', job.environmentNames.join(' ')],
     ['Folder', job.workingDirectory],
     ['Python', job.python],
@@ -144,6 +150,12 @@ export function directiveNotes({ directives = [] }: Pick<OwnJob, 'directives'>):
 function peakText({ peakMemoryBytes, isPeakExact }: OwnJob): string | null {
   if (peakMemoryBytes === null) return null
   return `${mib(peakMemoryBytes)} MiB peak${isPeakExact ? '' : ' (sampled)'}`
+}
+
+export function runTime({ startedAt, endedAt }: Pick<OwnJob, 'startedAt' | 'endedAt'>): string {
+  if (startedAt === null) return ''
+  const until = endedAt === null ? Date.now() : Date.parse(endedAt)
+  return `${Math.max(0, Math.round((until - Date.parse(startedAt)) / 1000))} s`
 }
 
 export function mib(bytes: number): number {

@@ -19,10 +19,14 @@ interface NewJob {
   readonly textBase64: string | undefined
 }
 
-/** Turns a command line into a request. Throws a CommandFailure if the job would not get what these words mean by hand. */
+/**
+ * Turns a command line into a request. Throws a CommandFailure if the job would not get what these words mean by hand.
+ * The `values` of a sweep count as arguments.
+ */
 export async function prepareJob(
   context: CliContext,
   wanted: JobArguments<NewJobOptions>,
+  values: readonly string[] = [],
 ): Promise<NewJob> {
   const { options, words, file = '' } = wanted
   const plain = toJobBody(context, wanted)
@@ -38,7 +42,7 @@ export async function prepareJob(
     checkTakenOptions({ words, file }, { text: isScript ? text : undefined, usesLocalServer }),
     // Quarto and knitr always run in the folder of the document.
     script && !hasLogin && options.workdir === undefined && kind !== 'report'
-      ? checkFolder(script, plain.args, cwd())
+      ? checkFolder(script, [...plain.args, ...new Set(values)], cwd())
       : undefined,
   ]
   for (const note of notes) if (note) context.stderr.write(`atelier: ${note}\n`)

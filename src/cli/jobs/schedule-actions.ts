@@ -4,6 +4,7 @@ import type { ConfigOptions } from '../options/config-options.ts'
 import { connect } from '../client/connect.ts'
 import type { CliContext } from '../context.ts'
 import type { JsonOption } from '../describe.ts'
+import { CommandFailure } from '../failure.ts'
 import { OwnSchedules, type OwnSchedule } from '../client/own-schedules.ts'
 import { print, textTable } from '../print.ts'
 import { withoutMissing } from '../options/resource-flags.ts'
@@ -24,6 +25,8 @@ type Options = ConfigOptions & JsonOption & UserOption
 
 export interface EditOptions extends JobOptions {
   readonly cron?: string
+  /** The schedule to follow. */
+  readonly after?: string
   readonly timeZone?: string
   readonly name?: string
   readonly missed?: string
@@ -39,14 +42,16 @@ export async function createSchedule(
   wanted: JobArguments<CreateOptions>,
 ): Promise<void> {
   const { options } = wanted
+  if ((options.cron ?? options.after) === undefined)
+    throw new CommandFailure('USAGE', 'Say when the schedule runs, with --cron or --after.')
   const { api: client, body: request } = await prepareJob(context, wanted)
+  const schedules = new OwnSchedules({ client: client.waitingUpTo(SUBMIT_MS) })
   const body = {
     timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone,
-    ...timing(options),
+    ...(await timing(options, schedules)),
     enabled: options.paused !== true,
     request,
   }
-  const schedules = new OwnSchedules({ client: client.waitingUpTo(SUBMIT_MS) })
   const schedule = await schedules.create(body)
   for (const note of warningNotes(await fetchPreview(client, request), options.kernel))
     context.stderr.write(`atelier: ${note}\n`)
@@ -59,19 +64,20 @@ export async function listSchedules(context: CliContext, options: Options): Prom
   const items = await schedules.list()
   const warnings = await Promise.all(items.map((each) => schedules.lastWarnings(each)))
   const missing = items.length > 0 ? await schedules.withoutFile() : []
-  const rows = items.map(
-    ({ id, name, cron, timeZone, nextAt, enabled, lastProblem, lastRuns }, index) => [
+  const rows = items.map((schedule, index) => {
+    const { id, name, cron, timeZone, lastProblem, lastRuns } = schedule
+    return [
       id,
       name,
       cron,
       timeZone,
-      enabled ? timeOrNever(nextAt) : 'paused',
+      nextRun(schedule),
       lastRuns ? successCount(lastRuns) : '',
       missing.includes(id)
         ? FILE_MISSING
         : withWarnings(lastProblem ?? decidingRun(lastRuns)?.problem ?? null, warnings[index]),
-    ],
-  )
+    ]
+  })
   const text =
     rows.length === 0
       ? `You have no schedules. Create one with: ${ownCommand('schedule create')}`
@@ -105,8 +111,9 @@ export async function showSchedule(
     ...(keep && { keep }),
     ...(readers && { readers }),
     ...(files && { files }),
-    cron: `${cron} (${timeZone})`,
-    next: schedule.enabled ? timeOrNever(schedule.nextAt) : 'paused',
+    ...(request.retries && { retries: request.retries }),
+    ...(schedule.follows ? { after: schedule.follows } : { cron: `${cron} (${timeZone})` }),
+    next: nextRun(schedule),
     last: timeOrNever(schedule.lastAt ?? lastRuns.find(({ job }) => job !== null)?.at ?? null),
     job: lastJob ?? 'none',
     missed,
@@ -131,7 +138,10 @@ export async function editSchedule(
 ): Promise<void> {
   const schedules = await own(context, options)
   const request = toJobFields(context, options)
-  const changes = { ...timing(options), ...(Object.keys(request).length > 0 && { request }) }
+  const changes = {
+    ...(await timing(options, schedules)),
+    ...(Object.keys(request).length > 0 && { request }),
+  }
   const changed = await schedules.change(await schedules.find(wanted), changes)
   print(context, options, { text: line(changed), json: changed })
 }
@@ -182,12 +192,19 @@ async function warnOfEnd({ stderr }: CliContext, schedules: OwnSchedules): Promi
   )
 }
 
-function line({ id, enabled, nextAt }: OwnSchedule): string {
-  return `${id}  ${enabled ? `next ${timeOrNever(nextAt)}` : 'paused'}`
+function line(schedule: OwnSchedule): string {
+  return `${schedule.id}  ${schedule.enabled ? 'next ' : ''}${nextRun(schedule)}`
 }
 
-function timing({ cron, timeZone, name, missed, overlap }: EditOptions): object {
-  return withoutMissing({ cron, timeZone, name, missed, overlap })
+async function timing(options: EditOptions, schedules: OwnSchedules): Promise<object> {
+  const { cron, after, timeZone, name, missed, overlap } = options
+  const follows = after === undefined ? undefined : (await schedules.find(after)).id
+  return withoutMissing({ cron, follows, timeZone, name, missed, overlap })
+}
+
+function nextRun({ enabled, nextAt, follows }: OwnSchedule): string {
+  if (!enabled) return 'paused'
+  return follows && nextAt === null ? `after ${follows}` : timeOrNever(nextAt)
 }
 
 function timeOrNever(time: string | null): string {

@@ -1,6 +1,6 @@
-import { type Command, Option } from 'commander'
+import { type Command, InvalidArgumentError, Option } from 'commander'
 import { WEBHOOK_FORMATS } from '../../deliveries/webhooks/chat-message.ts'
-import { HTML_FORMS } from '../../jobs/workbench-job.ts'
+import { HTML_FORMS, MAX_RETRIES } from '../../jobs/workbench-job.ts'
 
 /** Returns `--id-only`, for the commands that submit a job. */
 export function idOnlyOption(): Option {
@@ -68,6 +68,11 @@ export function withJobOptions(command: Command): Command {
         'the job as JSON (the default), or a message for this chat service',
       ).choices(WEBHOOK_FORMATS),
     )
+    .option(
+      '--retries <count>',
+      'repeat the job this often after a failure, a reboot or a maintenance, with growing pauses',
+      parseRetries,
+    )
     .option('--mail', 'send you a mail when the job ends')
     .option(
       '--send-to <address>',
@@ -81,6 +86,11 @@ export function withJobOptions(command: Command): Command {
     )
 }
 
-function oneMore(text: string, before: readonly string[] = []): readonly string[] {
+function parseRetries(text: string): number {
+  if (/^\d+$/.test(text) && Number(text) <= MAX_RETRIES) return Number(text)
+  throw new InvalidArgumentError(`Use a whole number from 0 to ${MAX_RETRIES}.`)
+}
+
+export function oneMore(text: string, before: readonly string[] = []): readonly string[] {
   return [...before, text]
 }

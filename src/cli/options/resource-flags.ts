@@ -82,7 +82,7 @@ export function parseGpus(text: string): Pick<ResourceOptions, 'gpus' | 'gpuType
   return { gpus: Number(count), ...(type !== undefined && { gpuType: type }) }
 }
 
-function parseCpus(text: string): number {
+export function parseCpus(text: string): number {
   const cpus = /^\d+(\.\d+)?$/.test(text) ? Number(text) : 0
   if (cpus > 0) return cpus
   throw new InvalidArgumentError('Use a number such as 4.')

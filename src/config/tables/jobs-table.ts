@@ -78,7 +78,18 @@ const scheduleKeys = {
   webhook_hosts: webhookHosts,
 }
 
+const sessionReserve = z.int().min(0).max(90).default(20).register(KEY_FACTS, {
+  description:
+    "The percentage of a server's memory for users that jobs leave to sessions. If sessions use more than half of it, jobs leave them their use and half of this share. Use 0 if your servers run only jobs.",
+  reloadable: true,
+})
+
 /** `[jobs]`: Workbench jobs and their schedules. */
 export const jobsTable = z
-  .strictObject({ ...outputKeys, ...scheduleKeys, commands: jobCommandsTable })
+  .strictObject({
+    ...outputKeys,
+    ...scheduleKeys,
+    session_reserve_percent: sessionReserve,
+    commands: jobCommandsTable,
+  })
   .prefault({})

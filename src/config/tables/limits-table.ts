@@ -55,7 +55,7 @@ export const limitsTable = z
       jobs_waiting: z.int().min(0).max(1_000_000).optional().register(KEY_FACTS, {
         description:
           'How many jobs of a user may wait. Atelier refuses further jobs. Without a limit for running jobs, this limits all jobs that have not ended.',
-        otherwise: "the value of the user's other tables, else 1000",
+        otherwise: "the value of the user's other tables, else 2000",
         example: 100,
         reloadable: true,
       }),

@@ -32,10 +32,20 @@ export function programsMark(id: string): string {
 /** Returns the Python and R that a job has noted; empty if it has noted none. Throws LAUNCHER_UNAVAILABLE. */
 export async function readJobPrograms(
   { id, user, createdAt, submittedAt, kind }: WorkbenchJob,
-  { homeOf, fileServers }: JobProgramsDeps,
+  deps: JobProgramsDeps,
 ): Promise<readonly UsedProgram[]> {
   if (submittedAt === null || kind === 'command') return []
-  const ask = { path: programsFile(await homeOf(user), createdAt), range: `bytes=-${MAX_BYTES}` }
+  const text = await readNotes(user, programsFile(await deps.homeOf(user), createdAt), deps)
+  return parseUsedPrograms(text, programsMark(id))
+}
+
+/** Returns the end of a file that jobs have written; empty if it cannot be read. Throws LAUNCHER_UNAVAILABLE. */
+export async function readNotes(
+  user: string,
+  path: string,
+  { fileServers }: JobProgramsDeps,
+): Promise<string> {
+  const ask = { path, range: `bytes=-${MAX_BYTES}` }
   const chunks: Buffer[] = []
   let size = 0
   try {
@@ -49,5 +59,5 @@ export async function readJobPrograms(
   } catch (error) {
     if (asAtelierError(error).code === 'LAUNCHER_UNAVAILABLE') throw error
   }
-  return parseUsedPrograms(Buffer.concat(chunks).toString(), programsMark(id))
+  return Buffer.concat(chunks).toString()
 }

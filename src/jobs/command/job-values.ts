@@ -10,12 +10,18 @@ import type { Program } from '../../ides/ide.ts'
 import { HARMLESS_SCRIPT, OUTSIDE_SCRIPT } from '../../system/formats/outside-scripts.ts'
 import { type ShellValues, shellWords } from '../../system/program-text.ts'
 import { HEAD_BYTES } from '../batch/directives.ts'
+import { resultLabel } from '../groups/sweep-values.ts'
 import type { JobRequest, WorkbenchJob } from '../workbench-job.ts'
 import { programsFile, programsMark } from './job-programs.ts'
 
 export type CommandedJob = JobRequest &
   Pick<WorkbenchJob, 'id'> &
-  Partial<Pick<WorkbenchJob, 'schedule' | 'createdAt' | 'batch' | 'textDigest' | 'imageDigest'>>
+  Partial<
+    Pick<
+      WorkbenchJob,
+      'schedule' | 'createdAt' | 'batch' | 'textDigest' | 'imageDigest' | 'sweepRow'
+    >
+  >
 
 /** What the values of a job depend on besides its row. */
 export interface ValuesContext extends EnvironmentContext {
@@ -91,6 +97,8 @@ function batchValues({ batch }: CommandedJob): ShellValues {
 function resultValues(job: CommandedJob, { unmailed = [] }: ValuesContext): ShellValues {
   const { results, notify } = job
   return {
+    // `findDocument` knows a result by the id at the end of its name.
+    GIVEN_RESULT_MARK: job.sweepRow ? `${resultLabel(job.sweepRow.values)}.${job.id}` : job.id,
     GIVEN_RESULTS_FOLDER: results?.folder ?? '',
     GIVEN_HTML: results?.html ?? '',
     GIVEN_HAS_READERS: flag(notify?.documentTo !== undefined),

@@ -1,5 +1,7 @@
 import type { NewMail } from '../../deliveries/mail/mail.ts'
 import { formatForMail } from '../../system/formats/format-time.ts'
+import type { Sweep } from '../groups/group-store.ts'
+import { progressWords, sweepOutcome } from '../groups/sweep-words.ts'
 import { hasDocument } from '../requests/job-result.ts'
 import type { ScheduleRun } from '../schedules/last-runs.ts'
 import type { Schedule } from '../schedules/schedule.ts'
@@ -38,6 +40,19 @@ export function mailsOfJob(job: WorkbenchJob, schedule: ScheduleLabel | null): r
     ...(mail ? [toOwner] : []),
     ...(describeFailure(job) === null ? documentTo.map(toReader) : []),
   ]
+}
+
+/** Returns the mail about a sweep that has ended. If it is repeated, it ends at another time, and gets another mail. */
+export function mailOfSweep(sweep: Sweep): NewMail {
+  const { id, user, name, endedAt } = sweep
+  return {
+    occasion: `${id} ${endedAt?.getTime() ?? progressWords(sweep)}`,
+    user,
+    kind: 'jobs',
+    subject: `Sweep “${name}” ${sweepOutcome(sweep) === 'Finished' ? 'succeeded' : 'did not succeed'}`,
+    lines: [`Sweep ${id}: ${progressWords(sweep)}.`],
+    page: `/sweeps/${id}`,
+  }
 }
 
 /** Returns the mail about the run with which a schedule has begun to fail, or has recovered. */

@@ -1,4 +1,5 @@
 import type { Outbox } from '../../deliveries/mail/outbox.ts'
+import type { Sweep } from '../groups/group-store.ts'
 import { decidingRun } from '../schedules/last-runs.ts'
 import type { Schedule } from '../schedules/schedule.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
@@ -6,6 +7,7 @@ import {
   type DoomedSchedule,
   mailOfDoomedSchedule,
   mailOfSchedule,
+  mailOfSweep,
   mailsOfJob,
   type ScheduleLabel,
 } from './job-mails.ts'
@@ -17,6 +19,9 @@ export interface MailedEnds {
     readonly { readonly job: WorkbenchJob; readonly schedule: ScheduleLabel | null }[]
   >
   markJob(id: string): Promise<void>
+  /** Returns some of the sweeps with `notify` in which no job runs or waits anymore. */
+  unmailedSweeps(): Promise<readonly Sweep[]>
+  markSweep(id: string): Promise<void>
   /** Returns the schedules that are on. */
   schedules(): Promise<
     readonly (Pick<Schedule, 'id' | 'user' | 'name' | 'timeZone' | 'lastRuns'> & {
@@ -33,6 +38,10 @@ export async function mailEnds(ends: MailedEnds, outbox: Pick<Outbox, 'add'>): P
   for (const { job, schedule } of await ends.unmailedJobs()) {
     for (const mail of mailsOfJob(job, schedule)) await outbox.add(mail)
     await ends.markJob(job.id)
+  }
+  for (const sweep of await ends.unmailedSweeps()) {
+    await outbox.add(mailOfSweep(sweep))
+    await ends.markSweep(sweep.id)
   }
   for (const schedule of await ends.schedules()) {
     const run = decidingRun(schedule.lastRuns)

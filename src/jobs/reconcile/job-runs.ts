@@ -3,7 +3,11 @@ import type { SiteImages } from '../../images/site-images.ts'
 import { withOptions, withSbatchOptions } from '../../launcher/cluster-options.ts'
 import { endJob, type Ending } from '../../launcher/end-job.ts'
 import { type RowCopies, submissionKey } from '../../launcher/row-copies.ts'
-import { EXACT_OUTPUT_TAG, keepOutputTag } from '../../launcher/service/plugin-requests.ts'
+import {
+  EXACT_OUTPUT_TAG,
+  keepOutputTag,
+  memoryRequestTag,
+} from '../../launcher/service/plugin-requests.ts'
 import {
   type Run,
   type JobSpec,
@@ -13,6 +17,7 @@ import {
 import type { Launcher, LauncherClusters } from '../../launcher/service/launcher.ts'
 import { LOCAL_CLUSTER } from '../../launcher/service/service.ts'
 import { jobLimits } from '../../placement/grants.ts'
+import type { Room } from '../../placement/room.ts'
 import type { JobCommand } from '../command/job-command.ts'
 import { copyOfJob, type JobCopy, jobKey } from '../take-back/job-copy.ts'
 import type { SeenRun } from './next-job-step.ts'
@@ -56,6 +61,8 @@ export class JobRuns {
     closedCluster?: string | undefined
     /** Returns how many bytes from the start of a job's output the Launcher should keep. */
     keptOutput: () => number
+    /** Returns what the queue counts for a job; undefined on an external cluster. */
+    requestOf?: (job: WorkbenchJob) => Room | undefined
   }) {
     this.#deps = deps
     this.#tag = `atelier-job:${deps.cluster}`
@@ -150,6 +157,7 @@ export class JobRuns {
     const command = await this.#deps.commandOf(job)
     const isLocal = (job.cluster ?? LOCAL_CLUSTER) === LOCAL_CLUSTER
     const ownTimeLimit = isLocal ? job.options?.timeLimitSeconds : undefined
+    const request = this.#deps.requestOf?.(job)
     const spec: JobSpec = {
       user: job.user,
       ...(job.cluster !== null && { cluster: job.cluster }),
@@ -162,6 +170,7 @@ export class JobRuns {
         keepOutputTag(this.#deps.keptOutput()),
         EXACT_OUTPUT_TAG,
         ...(ownTimeLimit == null ? [] : [timeLimitTag(ownTimeLimit)]),
+        ...(request === undefined ? [] : [memoryRequestTag(request.memoryBytes)]),
       ],
       ...(job.limits !== null && jobLimits(job.profile, job.limits)),
     }

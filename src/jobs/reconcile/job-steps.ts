@@ -5,6 +5,7 @@ import { type Run, NOT_STARTED_CODE } from '../../launcher/service/job.ts'
 import type { Log } from '../../log.ts'
 import type { Placement } from '../../placement/placement.ts'
 import { runningTime } from '../../system/running-time.ts'
+import { nextAttempt } from '../groups/attempts.ts'
 import { jobPlacementRequest } from '../held-job.ts'
 import type { JobRuns } from './job-runs.ts'
 import { unavailableSentence } from '../../sessions/lost-sentences.ts'
@@ -14,8 +15,9 @@ import {
   gpuSentence,
   INCOMPLETE_OUTPUT,
   NO_SERVER,
+  turnSentence,
 } from '../job-sentences.ts'
-import type { JobChanges, JobStore } from '../job-store.ts'
+import type { JobChanges, JobStore, NewJob } from '../job-store.ts'
 import { newWarnings } from '../output/job-warnings.ts'
 import type { JobWatch } from './job-watch.ts'
 import type { RunningJobs } from '../running-jobs.ts'
@@ -40,7 +42,7 @@ const PASSING: readonly ErrorCode[] = [
 ]
 
 interface JobStepsDeps {
-  readonly store: Pick<JobStore, 'update' | 'move' | 'retryStart'>
+  readonly store: Pick<JobStore, 'update' | 'endAndRetry' | 'move' | 'retryStart'>
   readonly unfinished: RunningJobs
   readonly runs: JobRuns
   readonly outputs: JobOutputs
@@ -96,11 +98,15 @@ export class JobSteps {
     }
   }
 
-  /** Writes changes to a row, unless the row has changed in the meantime. */
-  async write(job: WorkbenchJob, changes: JobChanges): Promise<void> {
-    const changed = await this.#deps.store.update(job.id, job.version, changes)
+  /** Writes changes to a row, unless the row has changed in the meantime. An end may come with a `retry`. */
+  async write(job: WorkbenchJob, changes: JobChanges, retry?: NewJob): Promise<void> {
+    const { store } = this.#deps
+    const rows = retry
+      ? await store.endAndRetry(job, changes, retry)
+      : [await store.update(job.id, job.version, changes)].filter((row) => row !== undefined)
+    this.#deps.unfinished.apply(rows)
+    const changed = rows.find((row) => row.id === job.id)
     if (changed === undefined) return
-    this.#deps.unfinished.apply([changed])
     const { id, state, reason, jobId } = changed
     if (jobId !== null && job.jobId === null) this.#deps.watch.emit('started', changed, jobId)
     if (isFinalJob(state)) {
@@ -112,8 +118,28 @@ export class JobSteps {
   }
 
   /** Records for the owner why the job is waiting. */
-  async recordReason(job: WorkbenchJob, reason: string, standsAside = false): Promise<void> {
-    if (job.reason !== reason) await this.write(job, { reason, standsAside })
+  async recordReason(
+    job: WorkbenchJob,
+    reason: string,
+    standsAside = false,
+    lacks: WorkbenchJob['lacks'] = null,
+  ): Promise<void> {
+    if (job.reason !== reason) await this.write(job, { reason, standsAside, lacks })
+  }
+
+  /** Lets a job wait until its user runs fewer than `most` jobs. */
+  async awaitPlace(job: WorkbenchJob, most: number): Promise<void> {
+    await this.recordReason(job, turnSentence(most), false, 'place')
+  }
+
+  /** Ends a job that has not run. */
+  async fail(job: WorkbenchJob, reason: string): Promise<void> {
+    const endedAt = new Date()
+    await this.write(
+      job,
+      { state: 'Failed', reason, endedAt },
+      nextAttempt(job, 'refused', endedAt),
+    )
   }
 
   /** Lets a job wait for GPUs, without holding up other jobs of its user. With `moves`, it tries another node first. */
@@ -151,8 +177,7 @@ export class JobSteps {
       return this.recordReason(job, error.message)
     if (!PASSING.includes(error.code)) {
       if (await this.#retryStart(job, error.message)) return
-      const endedAt = new Date()
-      return this.write(job, { state: 'Failed', reason: error.message, endedAt })
+      return this.fail(job, error.message)
     }
     if (error.code === 'LAUNCHER_UNAVAILABLE')
       await this.recordReason(job, unavailableSentence(error, job.cluster))
@@ -175,7 +200,10 @@ export class JobSteps {
     const told = ended && { reason: endSentence(ended, lastError) }
     // The plugin's own total replaces the last measurement, which is some seconds old.
     const figures = { ...totals, ...changes, ...largerPeak(totals, changes) }
-    await this.write(job, { ...figures, ...told, ...newWarnings(job, warnings) })
+    // Without its run, nothing is known about the end of a job.
+    const retry =
+      changes.jobId == null ? undefined : nextAttempt(job, ended ?? 'stopped', new Date())
+    await this.write(job, { ...figures, ...told, ...newWarnings(job, warnings) }, retry)
   }
 
   async #totals(job: WorkbenchJob): Promise<Partial<JobTotals>> {

@@ -82,7 +82,10 @@ export function nextJobStep(job: WorkbenchJob, seen: SeenRun, facts: JobFacts): 
   if (job.desired !== 'running') return stepToStop(job, seen, facts)
   const limit = reachedTimeLimit(job, seen, facts.now)
   if (limit === undefined) return NOTHING
-  return { do: 'set', changes: { desired: 'stopped', reason: timeLimitSentence(limit) } }
+  return {
+    do: 'set',
+    changes: { desired: 'stopped', isStoppedByLimit: true, reason: timeLimitSentence(limit) },
+  }
 }
 
 /** True if a job whose start has failed before its user's code ran may try another node. */
@@ -113,7 +116,10 @@ function sayNoResponse(job: WorkbenchJob): JobStep {
   const reason = noResponseSentence(job.cluster)
   if (job.jobId !== null || job.desired !== 'running' || job.state !== 'Pending') return NOTHING
   if (job.reason === reason) return NOTHING
-  return { do: 'set', changes: { reason, ...(job.submittedAt === null && { standsAside: true }) } }
+  return {
+    do: 'set',
+    changes: { reason, ...(job.submittedAt === null && { standsAside: true, lacks: null }) },
+  }
 }
 
 function stepOfMissing(job: WorkbenchJob, facts: JobFacts): JobStep {

@@ -15,6 +15,8 @@ export type PartialJobRequest = {
   readonly results?: ResultsEdit | undefined
   /** The content of the script, if the caller has read it. */
   readonly text?: Buffer | undefined
+  /** The ids of the jobs and sweeps that must succeed first. */
+  readonly after?: readonly string[] | undefined
   /** An earlier version of its image; by default it gets the current one. */
   readonly imageDigest?: string | undefined
 }
@@ -47,6 +49,7 @@ export function jobRequest(request: PartialJobRequest): JobRequest {
     webhook: request.webhook ?? null,
     ...notifyField(request.notify),
     ...resultsField(request.results),
+    ...(request.retries ? { retries: request.retries } : {}),
   }
 }
 

@@ -5,8 +5,17 @@ import type { Schedule } from './schedule.ts'
  * Returns a text that changes with the settings of a schedule. Its `version` would not do, because each run changes
  * that. The values of variables are left out, because they may be secrets.
  */
-export function revisionOf({ name, cron, timeZone, missed, overlap, request }: Schedule): string {
+export function revisionOf(schedule: Schedule): string {
+  const { name, cron, follows, timeZone, missed, overlap, request } = schedule
   const { environment, keptEnvironment: _, ...job } = request
-  const settings = [name, cron, timeZone, missed, overlap, job, Object.keys(environment).toSorted()]
+  const settings = [
+    name,
+    follows ?? cron,
+    timeZone,
+    missed,
+    overlap,
+    job,
+    Object.keys(environment).toSorted(),
+  ]
   return createHash('sha256').update(JSON.stringify(settings)).digest('hex').slice(0, 16)
 }

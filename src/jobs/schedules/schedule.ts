@@ -17,8 +17,10 @@ type OverlapRule = (typeof OVERLAP_RULES)[number]
 
 export interface ScheduleChoice {
   readonly name: string
-  /** A cron expression of five fields, or six with seconds first. */
+  /** A cron expression of five fields, or six with seconds first; empty with `follows`. */
   readonly cron: string
+  /** The schedule after whose successful jobs it runs; missing or null if it has times. */
+  readonly follows?: string | null | undefined
   /** An IANA time zone. */
   readonly timeZone: string
   readonly missed: MissedRule

@@ -1,8 +1,8 @@
-import { createHash } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { customAlphabet } from 'nanoid'
 import type { Origin } from '../../audit/audit-event.ts'
 import { AtelierError } from '../../errors.ts'
+import { deriveId } from '../derived-id.ts'
 import { kindOfFile } from '../requests/file-kinds.ts'
 import {
   jobRequest,
@@ -16,6 +16,7 @@ import type { Idempotency } from '../../sessions/session-store.ts'
 import type { ScheduleChanges, ScheduleStore } from './schedule-store.ts'
 import type { Schedule, ScheduleChoice } from './schedule.ts'
 import { plainCron, type Timing } from './cron.ts'
+import { FOLLOWING, requireLeader, requireNoFollower } from './following.ts'
 import { changesEnvironment, type KeepEnvironment } from './kept-environment.ts'
 import { type Move, withMovedPaths } from './moved-paths.ts'
 import { revisionOf } from './revision.ts'
@@ -32,7 +33,7 @@ type ScheduleRequest = Omit<ScheduleChoice, 'request'> & { readonly request: Par
  * Changes of a schedule's job request. A null value removes an environment variable; omitted
  * variables stay.
  */
-export type RequestEdit = Omit<PartialJobRequest, 'environment' | 'text'> & {
+export type RequestEdit = Omit<PartialJobRequest, 'environment' | 'text' | 'after'> & {
   readonly environment?: Readonly<Record<string, string | null>> | undefined
 }
 
@@ -51,6 +52,8 @@ interface SchedulesDeps {
   readonly keepEnvironment: KeepEnvironment
   /** Returns the minimum interval between runs in seconds; read each time. */
   readonly minInterval: () => number
+  /** Throws BAD_REQUEST while a node has a release in which no schedule follows another. */
+  readonly requireGroups: () => void
 }
 
 /** The operations of users on schedules. A task starts the jobs. */
@@ -107,7 +110,7 @@ export class Schedules {
     once?: Idempotency,
     origin?: Origin,
   ): Promise<Schedule> {
-    const id = once === undefined ? newId() : idOf(user, once)
+    const id = once === undefined ? newId() : deriveId(user, once.key, once.fingerprint)
     const earlier = once && (await this.#deps.store.get(id))
     if (earlier !== undefined) return earlier
     const asked = jobRequest(withReadersDefault(wish.request))
@@ -115,11 +118,15 @@ export class Schedules {
     await this.#deps.jobs.requireRunnable(job)
     const most = (await this.#deps.limits.of(user)).schedules ?? MAX_SCHEDULES
     const request = await this.#deps.keepEnvironment(user, asked, job)
-    const first = await this.#firstTick(wish)
+    const first = await this.#firstTick({ ...wish, id, user })
     const nextAt = wish.enabled ? first : null
     const name = wish.name || request.name
-    const cron = plainCron(wish.cron)
-    return this.#deps.store.insert({ ...wish, cron, id, user, name, request, nextAt }, most, origin)
+    const timing = wish.follows ? FOLLOWING : { cron: plainCron(wish.cron) }
+    return this.#deps.store.insert(
+      { ...wish, ...timing, id, user, name, request, nextAt },
+      most,
+      origin,
+    )
   }
 
   /**
@@ -157,9 +164,10 @@ export class Schedules {
     return Promise.all(affected.map(({ id }) => this.#update(user, id, follow, origin)))
   }
 
-  /** Removes a schedule; its jobs keep running. Throws SCHEDULE_NOT_FOUND. */
+  /** Removes a schedule; its jobs keep running. Throws SCHEDULE_NOT_FOUND, and STATE_CHANGED if another follows it. */
   async removeSchedule(user: string, id: string): Promise<void> {
     await this.getSchedule(user, id)
+    requireNoFollower(id, await this.listSchedules(user))
     if (!(await this.#deps.store.remove(id))) throw new AtelierError('SCHEDULE_NOT_FOUND')
   }
 
@@ -200,11 +208,19 @@ export class Schedules {
 
   async #changes(schedule: Schedule, edit: ScheduleEdit): Promise<ScheduleChanges> {
     const { request: wish, ...others } = edit
-    const plain = { ...others, cron: others.cron && plainCron(others.cron) }
-    const { cron, timeZone, enabled } = { ...schedule, ...withoutUnset(plain) }
+    const timing = others.cron
+      ? { cron: plainCron(others.cron), ...(schedule.follows && { follows: null }) }
+      : {}
+    const follows = others.cron ? null : (others.follows ?? schedule.follows ?? null)
+    const plain = { ...others, ...timing, ...(follows !== null && FOLLOWING) }
+    const timed = { ...schedule, ...withoutUnset(plain) }
+    const { cron, timeZone, enabled } = timed
     const isRetimed =
-      cron !== schedule.cron || timeZone !== schedule.timeZone || enabled !== schedule.enabled
-    const first = isRetimed ? await this.#firstTick({ cron, timeZone }) : undefined
+      cron !== schedule.cron ||
+      timeZone !== schedule.timeZone ||
+      enabled !== schedule.enabled ||
+      follows !== (schedule.follows ?? null)
+    const first = isRetimed ? await this.#firstTick(timed) : undefined
     const retimed = first === undefined ? {} : { nextAt: enabled ? first : null }
     if (wish === undefined) return { ...withoutUnset(plain), ...retimed }
     const environment = changed(schedule.request.environment, wish.environment)
@@ -235,20 +251,20 @@ export class Schedules {
     return { ...withoutUnset(plain), ...retimed, request }
   }
 
-  async #firstTick(timing: Timing): Promise<Date | null> {
+  /** Checks the timing of a schedule, and returns its next time. Throws BAD_REQUEST. */
+  async #firstTick(
+    timing: Timing & Pick<Schedule, 'id' | 'user' | 'follows'>,
+  ): Promise<Date | null> {
+    if (timing.follows) {
+      this.#deps.requireGroups()
+      requireLeader(timing.id, timing.follows, await this.listSchedules(timing.user))
+      return null
+    }
     const now = await this.#deps.store.now()
     const problem = timingProblem(timing, this.#deps.minInterval(), now)
     if (problem !== undefined) throw new AtelierError('BAD_REQUEST', problem)
     return tickAfter(timing, now)
   }
-}
-
-/** Derives the id from the request, so that a repeated request finds its schedule. */
-function idOf(user: string, { key, fingerprint }: Idempotency): string {
-  const hash = createHash('sha256')
-    .update(JSON.stringify([user, key, fingerprint]))
-    .digest('hex')
-  return BigInt(`0x${hash}`).toString(36).slice(-12)
 }
 
 function changed(

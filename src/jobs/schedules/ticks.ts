@@ -12,11 +12,13 @@ const LOOK_AHEAD = 200
  * steps run both times. Throws if the expression or time zone is invalid.
  */
 export function tickAfter(timing: Timing, time: Date): Date | null {
-  return parseCron(timing).nextRun(time)
+  // A schedule without times follows another one, whose jobs make it due.
+  return timing.cron === '' ? null : parseCron(timing).nextRun(time)
 }
 
 /** Returns the latest tick after `since` and not later than `time`; undefined if there is none. */
 export function latestTick(timing: Timing, since: Date, time: Date): Date | undefined {
+  if (timing.cron === '') return undefined
   // previousRuns excludes the given time itself.
   const [latest] = parseCron(timing).previousRuns(1, new Date(time.getTime() + 1))
   return latest !== undefined && latest > since ? latest : undefined

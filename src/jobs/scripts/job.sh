@@ -7,6 +7,7 @@
 [ -z "$GIVEN_PATTERNS" ] || . "$ATELIER_RUNTIME/jobs/scripts/record-reader-files.sh"
 [ -z "$GIVEN_INPUT$GIVEN_OUTPUT$GIVEN_ERROR" ] || . "$ATELIER_RUNTIME/jobs/scripts/batch-files.sh"
 set -eu
+job_file=$1
 
 . "$ATELIER_RUNTIME/launcher/plugins/kit/start/hidden-path.sh"
 if [ ! -e "$1" ] && problem=$(atelier_explain_hidden_path "$1"); then give_up 127 "$problem"; fi
@@ -41,6 +42,11 @@ record_programs() {
   if prepare_record; then (for language; do "print_$language" "$GIVEN_RECORD_MARK"; done >>"$GIVEN_RECORD") 2>/dev/null || :; fi
 }
 
+# Notes the manifest of the kind $1 for the job's page; see note-manifest.sh.
+record_manifest() {
+  if prepare_record; then /bin/sh "$ATELIER_RUNTIME/jobs/scripts/note-manifest.sh" "$GIVEN_RECORD" "$GIVEN_JOB" "$@" >/dev/null 2>&1 </dev/null || :; fi
+}
+
 # Creates a missing personal environment. Its packages take long to copy, so a job whose file $1 does not mention pip or uv
 # leaves that to the first use of pip, and sets `state` to `incomplete`. By the released rule, it runs the Python in PATH.
 prepare_for_job() {
@@ -68,6 +74,7 @@ add_python_command() {
 # notebook, `runner` if the file's first line chooses its Python, else `any`.
 # A job without an environment runs the Python in PATH.
 enter_job_environment() {
+  record_manifest code "$job_file"
   offer_repositories
   if [ -n "${ATELIER_DIRECTORY:-}" ]; then
     # Jupyter's own Python runs a notebook, so only the commands of its kernels load modules.

@@ -40,7 +40,8 @@ if [ $# -gt 1 ]; then
   export ATELIER_PARAMETERS
 fi
 prepare_results_folder "$1"
-export ATELIER_RESULTS_UMASK="$results_umask"
+export ATELIER_RESULTS_UMASK="$results_umask" ATELIER_RESULT_MARK="$GIVEN_RESULT_MARK"
+export ATELIER_NOTE_MANIFEST="$ATELIER_RUNTIME/jobs/scripts/note-manifest.sh"
 export ATELIER_RESULTS_FOLDER="$GIVEN_RESULTS_FOLDER" ATELIER_HTML="$GIVEN_HTML"
 export ATELIER_AFTER_RESULTS="$ATELIER_RUNTIME/jobs/scripts/after-results.sh"
 if [ -n "$GIVEN_HAS_READERS" ]; then

@@ -20,6 +20,13 @@ prepare_r() {
   case "$at/" in "$home"/*) export RENV_PROJECT="$at" R_PROFILE_USER="$at/renv/activate.R" ;; esac
 }
 
+# Gives the next R the command that notes its packages. Only R knows its libraries, which its startup files may change.
+offer_r_record() {
+  prepare_record || return 0
+  ATELIER_NOTE_PACKAGES=$(cat "$ATELIER_RUNTIME/jobs/scripts/note-manifest.sh")
+  export ATELIER_NOTE_PACKAGES ATELIER_RECORD="$GIVEN_RECORD"
+}
+
 has_r_startup_files() { [ -f "$1/.Rprofile" ] || [ -f "$1/.Renviron" ]; }
 
 # Gives the startup files of the project `r_start` to every R that this job starts.

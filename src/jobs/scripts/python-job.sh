@@ -47,6 +47,7 @@ else
   elif [ ! -x "$program" ]; then
     give_up 127 "$GIVEN_PYTHON_LABEL is not on this server: there is no $GIVEN_PYTHON"
   fi
+  record_manifest python "$program"
 fi
 choose_file "$1"
 shift

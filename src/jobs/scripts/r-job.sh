@@ -6,7 +6,7 @@
 . "$ATELIER_RUNTIME/jobs/scripts/prepare-r.sh"
 
 # shellcheck disable=SC2329 # hold_text runs it.
-print_with_prelude() { sed '/^#/d' "$ATELIER_RUNTIME/jobs/scripts/r-prelude.R" && cat -- "$text"; }
+print_with_prelude() { sed '/^#/d' "$ATELIER_RUNTIME/jobs/scripts/note-packages.R" "$ATELIER_RUNTIME/jobs/scripts/r-prelude.R" && cat -- "$text"; }
 
 enter_job_environment "$text" any
 record_programs r
@@ -25,6 +25,7 @@ shift
 set -- "$file" "$@"
 # R reads its file piece by piece, so it always gets a copy.
 if hold_text print_with_prelude; then
+  offer_r_record
   shift
   # R runs the last file that it gets. The first is for commandArgs() and process lists, with R's own way to write spaces.
   set -- "--file=$(printf %s "$file" | sed 's/ /~+~/g')" "$text" "$@"

@@ -4,6 +4,7 @@ local({
   arguments <- commandArgs(trailingOnly = TRUE)
   document <- arguments[1]
   is_quarto <- grepl("[.]qmd$", document, ignore.case = TRUE)
+  if (!is_quarto) source(Sys.getenv("ATELIER_NOTE_R"), local = TRUE)
   setwd(Sys.getenv("ATELIER_R_FOLDER", "."))
 
   refuse <- function(...) {

@@ -30,7 +30,7 @@ run() {
 
 # Sets `report` to the path of the job's report with the ending $1.
 name_report() {
-  report=${stem##*/}.$ATELIER_WORKBENCH_JOB_ID.$1
+  report=${stem##*/}.$GIVEN_RESULT_MARK.$1
   case "$1" in md | ipynb) report=$page_prefix$report ;; esac
   report=${GIVEN_RESULTS_FOLDER:-${document%/*}}/$report
 }
@@ -47,7 +47,7 @@ enter_job_environment "$text" any
 prepare_results_folder "$document"
 stem=$(cd -P -- "${document%/*}/" && pwd)/$(basename -- "${document%.*}")
 find_quarto_project "$stem"
-export ATELIER_RESULT="${GIVEN_RESULTS_FOLDER:-${document%/*}}/${stem##*/}.$ATELIER_WORKBENCH_JOB_ID"
+export ATELIER_RESULT="${GIVEN_RESULTS_FOLDER:-${document%/*}}/${stem##*/}.$GIVEN_RESULT_MARK"
 scratch=$(mktemp -d)
 trap 'restore_figures || :; remove_copy; rm -rf -- "$scratch"; atelier_remove_runtime' EXIT
 trap 'kill "${!:-}" 2>/dev/null || :; exit 143' HUP INT TERM
@@ -65,6 +65,8 @@ case "$document" in
     take_turn "$stem"
     choose_file "$document"
     export ATELIER_REPORT_NAME="${stem##*/}"
+    offer_r_record
+    export ATELIER_NOTE_R="$ATELIER_RUNTIME/jobs/scripts/note-packages.R"
     run Rscript "$ATELIER_RUNTIME/jobs/scripts/render-report.R" "$file" "$scratch/output" "$@" 8<&- 9<&-
     # The document may have quit R.
     [ -f "$scratch/output" ] || exit 0

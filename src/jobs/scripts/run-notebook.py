@@ -63,6 +63,8 @@ MISSING = os.environ.pop("ATELIER_KERNEL_MISSING", None)
 NAMED = os.environ.pop("ATELIER_KERNEL_NAMED", None)
 # The file in which jobs note their programs, and the programs behind the commands of the chosen versions.
 RECORD = os.environ.pop("ATELIER_RECORD", None)
+NOTE_MANIFEST = os.environ.pop("ATELIER_NOTE_MANIFEST", "")
+RESULT_MARK = os.environ.pop("ATELIER_RESULT_MARK", "executed")
 CHOSEN = {PYTHON: os.environ.pop("ATELIER_CHOSEN_PYTHON", None), R: os.environ.pop("ATELIER_CHOSEN_R", None)}
 RESULTS_FOLDER = os.environ.pop("ATELIER_RESULTS_FOLDER", None)
 RESULTS_UMASK = int(os.environ.pop("ATELIER_RESULTS_UMASK"), 8)
@@ -243,6 +245,10 @@ def record(command, language):
     program = sys.executable if command in ("python", "python3") else CHOSEN.get(command) or shutil.which(command)
     with contextlib.suppress(OSError), open(RECORD, "a", encoding="utf-8", errors="replace") as file:
         file.write(f"{os.environ['ATELIER_WORKBENCH_JOB_ID']} {title} {language.get('version')} at {program}\n")
+    # Other commands, such as "uv run", would not list the packages of the kernel.
+    if title == "Python" and os.path.basename(program or "").startswith("python"):
+        note = ["/bin/sh", NOTE_MANIFEST, RECORD, os.environ["ATELIER_WORKBENCH_JOB_ID"], "python", program]
+        subprocess.run(note, stdin=subprocess.DEVNULL, capture_output=True, check=False, env={**os.environ, "ATELIER_RUNTIME": RUNTIME})
 
 
 def show(stream, text):
@@ -265,7 +271,7 @@ def umask(mask):
 
 def target_of(path, prefix):
     """Returns the path of the executed notebook, and the umask of the results."""
-    name = f"{prefix}{stem_of(path)}.{os.environ.get('ATELIER_WORKBENCH_JOB_ID', 'executed')}.ipynb"
+    name = f"{prefix}{stem_of(path)}.{RESULT_MARK}.ipynb"
     target = os.path.join(RESULTS_FOLDER or os.path.dirname(path), name)
     if os.access(os.path.dirname(target) or ".", os.W_OK):
         return target, RESULTS_UMASK

@@ -1,15 +1,17 @@
 import { jobRequest } from '../requests/job-request.ts'
-import type { JobRequest, WorkbenchJob } from '../workbench-job.ts'
+import { type JobLinks, type JobRequest, linksOf, type WorkbenchJob } from '../workbench-job.ts'
 
 /** What the Launcher job of a Workbench job carries of its row. Jobs outlive upgrades, so a new field must be optional. */
 export interface JobCopy
   extends
     JobRequest,
+    JobLinks,
     Pick<
       WorkbenchJob,
       | 'id'
       | 'user'
       | 'limits'
+      | 'requestsLimits'
       | 'batch'
       | 'schedule'
       | 'session'
@@ -33,6 +35,8 @@ export function copyOfJob(job: WorkbenchJob): JobCopy {
   const { id, user, limits, batch, schedule, session, node, epoch, once, textDigest } = job
   const times = { createdAt: job.createdAt.getTime(), tick: job.tick?.getTime() ?? null }
   const optional = {
+    ...linksOf(job),
+    ...(job.requestsLimits && { requestsLimits: job.requestsLimits }),
     ...(batch && { batch }),
     ...(once && { once }),
     ...(textDigest && { textDigest }),

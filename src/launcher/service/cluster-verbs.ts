@@ -206,6 +206,7 @@ function toUsage(id: string, response: UsageResponse): JobUsage {
     virtualBytes: Math.round(response.virtualMemory * 1024 * 1024),
     terminalPrograms: response.terminalPrograms ?? null,
     ...(response.gpuPercent !== undefined && { gpuPercent: response.gpuPercent }),
+    ...(response.heldBytes !== undefined && { heldBytes: response.heldBytes }),
     ...(response.peakBytes !== undefined && { peakBytes: response.peakBytes }),
     ...(response.memoryKills && { memoryKills: response.memoryKills }),
     ...(response.workingPrograms && { workingPrograms: response.workingPrograms }),

@@ -215,6 +215,7 @@ export const memoryKills = z.object({ count: z.int().positive(), cause: z.enum(M
 
 /** Atelier's extensions of a measurement, which JobUsage describes. An invalid one counts as missing. */
 export const usageDetails = {
+  heldBytes: z.int().min(0).optional().catch(undefined),
   peakBytes: z.int().min(0).optional().catch(undefined),
   memoryKills: memoryKills.optional().catch(undefined),
   workingPrograms: z

@@ -270,6 +270,8 @@ export interface JobUsage {
   readonly cpuSeconds: number
   readonly residentBytes: number
   readonly virtualBytes?: number
+  /** The memory without any file cache, which the kernel can drop; missing if unknown. */
+  readonly heldBytes?: number | undefined
   /** The most memory that one of its current processes has ever held; missing if unknown. */
   readonly peakBytes?: number | undefined
   /** Missing unless the kernel is known to have killed one of its processes for lack of memory. */

@@ -285,6 +285,19 @@ export function keepOutputTag(bytes: number): string {
   return `${KEEP_OUTPUT}${bytes}`
 }
 
+const MEMORY_REQUEST = 'memory-request:'
+
+/** Returns the tag with the memory that the queue has counted for a job. */
+export function memoryRequestTag(bytes: number): string {
+  return `${MEMORY_REQUEST}${bytes}`
+}
+
+/** Returns the bytes of `memoryRequestTag`; undefined without that tag. */
+export function requestedMemory(tags: readonly string[]): number | undefined {
+  const tag = tags.find((name) => name.startsWith(MEMORY_REQUEST))
+  return tag === undefined ? undefined : Number(tag.slice(MEMORY_REQUEST.length))
+}
+
 /** Returns whether a Launcher job runs a Workbench job. Only their output is kept. */
 export function isWorkbenchJob({ tags }: { readonly tags: readonly string[] }): boolean {
   return keptOutput(tags) > 0

@@ -1,3 +1,4 @@
+import { hasRetries } from '../../jobs/groups/attempts.ts'
 import type { JobStore } from '../../jobs/job-store.ts'
 import type { RunningJobs } from '../../jobs/running-jobs.ts'
 import type { Log } from '../../log.ts'
@@ -45,9 +46,11 @@ export class StopAtDeadline implements Task {
         sessionCache.apply([changed])
         log.info({ session: id, node: changed.node }, 'stopping a session at the deadline')
       }
-      const reason = `Stopped ${due.why}. It does not run again automatically.`
-      for (const { id, version } of due.jobs) {
-        const changed = await jobs.update(id, version, { desired: 'stopped', reason })
+      for (const job of due.jobs) {
+        const { id, version } = job
+        const reason = `Stopped ${due.why}.${hasRetries(job) ? '' : ' It does not run again automatically.'}`
+        const stop = { desired: 'stopped', isStoppedByLimit: true, reason } as const
+        const changed = await jobs.update(id, version, stop)
         if (changed === undefined) continue
         unfinished.apply([changed])
         log.info({ job: id, node: changed.node }, 'stopping a job at the deadline')
@@ -65,7 +68,7 @@ export class StopAtDeadline implements Task {
         .all()
         .filter((session) => session.node === name && stopsSession(session, deadline, now))
       const jobs = unfinished
-        .all()
+        .submitted()
         .filter(
           (job) => job.node === name && maintenance.ofJob(job) && stopsJob(job, deadline, now),
         )

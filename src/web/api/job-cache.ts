@@ -26,6 +26,12 @@ export class JobCache {
   async apply(job: JobView): Promise<void> {
     const changed = this.latest(job.id)?.state !== job.state
     this.#queries.setQueryData<JobView>(JOB_KEYS.job(job.id), (known) => newerOf(known, job))
+    // Lists show only whole sweeps, whose progress they poll. The first row reports a new one.
+    if (job.sweep !== undefined) {
+      if (changed && job.sweep.index === 0)
+        await this.#queries.invalidateQueries({ queryKey: JOB_KEYS.lists })
+      return
+    }
     for (const [queryKey, list] of this.#lists()) {
       if (list === undefined || !pagesHave(list.pages, job.id)) continue
       this.#queries.setQueryData<JobPages>(queryKey, {

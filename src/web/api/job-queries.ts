@@ -6,6 +6,7 @@ import {
   type UseInfiniteQueryResult,
   type UseQueryResult,
 } from '@tanstack/react-query'
+import type { JobRecordJson } from '../../api/jobs/job-record.ts'
 import { isFinalJob } from '../../jobs/workbench-job.ts'
 import { JOB_KEYS } from './job-cache.ts'
 import type { JobTask } from '../../launcher/service/job.ts'
@@ -14,7 +15,7 @@ import type { JobView, UsageSample } from './job-view.ts'
 import { useServices } from './services.tsx'
 import { newerOf } from './session-list.ts'
 import type { Page } from './session-view.ts'
-import { useItems } from './use-read.ts'
+import { useItems, useRead } from './use-read.ts'
 
 // Events report changes; this poll is for lost events.
 const SLOW_MS = 60_000
@@ -34,7 +35,7 @@ export function useJob(id: string): UseQueryResult<JobView> {
     },
     refetchInterval: ({ state }) => {
       if (state.status === 'error') return RETRY_MS
-      return state.data !== undefined && waitsElsewhere(state.data) ? RUNNING_MS : SLOW_MS
+      return state.data !== undefined && waits(state.data) ? RUNNING_MS : SLOW_MS
     },
   })
 }
@@ -64,9 +65,29 @@ export function useJobTasks({ id, version }: JobView): UseQueryResult<readonly J
   })
 }
 
-// No event reports why a job waits in another cluster.
-function waitsElsewhere({ state, cluster }: JobView): boolean {
-  return state === 'Pending' && cluster !== null
+// No event reports a job's place in its queue.
+function waits({ state }: JobView): boolean {
+  return state === 'Pending'
+}
+
+/** Reads the commit and the packages of a job, again after its end. A running job notes them within its first seconds. */
+export function useJobRecord({
+  id,
+  state,
+  kind,
+  startedAt,
+}: JobView): UseQueryResult<JobRecordJson> {
+  return useRead<JobRecordJson>(
+    ['job-record', id, state],
+    `/jobs/${encodeURIComponent(id)}/record`,
+    {
+      enabled: startedAt !== null && kind !== 'command',
+      staleTime: Infinity,
+      placeholderData: (before, query) => (query?.queryKey[1] === id ? before : undefined),
+      refetchInterval: ({ state: { dataUpdateCount } }) =>
+        state === 'Running' && dataUpdateCount < 3 ? USAGE_MS : false,
+    },
+  )
 }
 
 /** Reads jobs page by page, latest first. `query` is a query string without a cursor; null reads nothing. */
@@ -87,7 +108,7 @@ export function useJobPages(
     refetchInterval: ({ state }) => {
       if (state.status === 'error') return RETRY_MS
       const runs = state.data?.pages.some(({ items }) =>
-        items.some((job) => job.state === 'Running' || waitsElsewhere(job)),
+        items.some((job) => job.state === 'Running' || waits(job)),
       )
       return runs === true ? RUNNING_MS : SLOW_MS
     },

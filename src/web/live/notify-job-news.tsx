@@ -16,7 +16,7 @@ export function notifyJobNews(id: string, news: JobNews, notify: boolean): void 
       <>
         {body}{' '}
         <Anchor component={Link} href={url} size="sm">
-          Show job
+          {url.startsWith('/sweeps/') ? 'Show sweep' : 'Show job'}
         </Anchor>
       </>
     ),

@@ -1,6 +1,7 @@
 import { useDocumentVisibility } from '@mantine/hooks'
 import { useCallback, useEffect, useState } from 'react'
 import type { NoticeJson } from '../../api/admin/notice-json.ts'
+import type { SweepJson } from '../../api/jobs/sweep-json.ts'
 import type { IdeStatus } from '../../ides/ide.ts'
 import { isFinalJob } from '../../jobs/workbench-job.ts'
 import type { JobView } from '../api/job-view.ts'
@@ -12,6 +13,7 @@ import { doublingPause } from './reconnecting-source.ts'
 import { detectJobNews } from './job-news.ts'
 import { notifyJobNews } from './notify-job-news.tsx'
 import { canShare, SharedSource, tabsNamed } from './shared-source.ts'
+import { watchSweepEnds } from './sweep-news.ts'
 
 const LOST_AFTER_MS = 3000
 // Tabs that cannot share a connection close theirs when they are hidden.
@@ -30,6 +32,10 @@ export function useServerEvents(): { readonly lost: boolean; readonly retry: () 
   useEffect(() => {
     if (!listening) return undefined
     const reported = new Map<string, JobView>()
+    const sweepJobEnded = watchSweepEnds(
+      (id) => api.request<SweepJson>('GET', `/sweeps/${id}`),
+      (id, news) => notifyJobNews(id, news, settings.current().notify),
+    )
     let timer: ReturnType<typeof setTimeout> | undefined
     const waiting = (): void => {
       timer ??= setTimeout(() => setLost(true), LOST_AFTER_MS)
@@ -71,7 +77,9 @@ export function useServerEvents(): { readonly lost: boolean; readonly retry: () 
           )
           reported.set(job.id, job)
           void jobs.apply(job)
-          if (news !== null) notifyJobNews(job.id, news, settings.current().notify)
+          if (news === null) return
+          if (job.sweep === undefined) notifyJobNews(job.id, news, settings.current().notify)
+          else sweepJobEnded(job.sweep.id)
         },
         removed: (data) => void cache.remove((data as { id: string }).id),
         usage: (data) => cache.usage((data as Items<SessionUsage>).items),

@@ -9,15 +9,15 @@ import { problemsByField } from '../jobs/new/problems-by-field.ts'
 import { useJobChoices } from '../jobs/new/use-job-choices.ts'
 import { useJobForm } from '../jobs/new/use-job-form.ts'
 import { DialogButtons } from '../shell/buttons.tsx'
-import { parseCronChoice, toCron } from './cron-choice.ts'
-import { readCron } from './cron-reading.ts'
+import { parseCronChoice, USUAL_CHOICE } from './cron-choice.ts'
 import type { ScheduleView } from './schedule-view.ts'
-import { TimingFields, type TimingDraft } from './timing-fields.tsx'
+import { type TimingDraft, toRules } from './timing-draft.ts'
+import { TimingFields } from './timing-fields.tsx'
 import { useChangeSchedule } from './use-schedules.ts'
 import { Problem } from '../shell/load-problem.tsx'
 import type { DialogProps } from '../shell/question-dialog.tsx'
 
-const FIELDS = [...JOB_FIELDS, 'cron', 'timeZone'] as const
+const FIELDS = [...JOB_FIELDS, 'cron', 'follows', 'timeZone'] as const
 
 export function EditScheduleDialog({
   schedule,
@@ -49,7 +49,8 @@ function EditForm({
   const { request, revision } = schedule
   const [name, setName] = useState(schedule.name)
   const [timing, setTiming] = useState<TimingDraft>(() => ({
-    choice: parseCronChoice(schedule.cron),
+    choice: schedule.follows ? USUAL_CHOICE : parseCronChoice(schedule.cron),
+    follows: schedule.follows ?? null,
     timeZone: schedule.timeZone,
     missed: schedule.missed,
     overlap: schedule.overlap,
@@ -66,13 +67,10 @@ function EditForm({
     form.versions.wanted.python === null
   const onSubmit = (event: FormEvent): void => {
     event.preventDefault()
-    const { choice, ...rules } = timing
-    const cron = toCron(choice)
-    const isRight = readCron(cron, timing.timeZone, Date.now()).problem === null
-    if (change.isPending || !form.attempt() || !isRight) return
+    const rules = toRules(timing)
+    if (change.isPending || !form.attempt() || rules === undefined) return
     const changes = {
       name: name.trim() || schedule.name,
-      cron,
       ...rules,
       request: { ...form.changes(request), ...(isKeeping && !keeps && { python: DEFAULT_ID }) },
     }
@@ -89,6 +87,7 @@ function EditForm({
           onChange={(event) => setName(event.currentTarget.value)}
         />
         <TimingFields
+          own={schedule.id}
           timing={timing}
           onChange={(changes) => setTiming({ ...timing, ...changes })}
           problems={reported.fields}

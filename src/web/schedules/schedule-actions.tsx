@@ -7,7 +7,7 @@ import { MoreMenu } from '../list/more-menu.tsx'
 import rows from '../list/rows.module.css'
 import { QuestionDialog } from '../shell/question-dialog.tsx'
 import { SmallButton } from '../shell/buttons.tsx'
-import { EditScheduleDialog } from './edit-schedule-dialog.tsx'
+import { EditScheduleDialog } from '../jobs/new/job-dialogs.tsx'
 import type { ScheduleView } from './schedule-view.ts'
 import { useDeleteSchedule, useRunSchedule } from './use-schedules.ts'
 

@@ -17,7 +17,7 @@ import { FinePrint, RowName } from '../shell/texts.ts'
 import { cronWords, ownTimeZone } from './cron-reading.ts'
 import { ScheduleActions } from './schedule-actions.tsx'
 import type { ScheduleView } from './schedule-view.ts'
-import { useChangeSchedule } from './use-schedules.ts'
+import { useChangeSchedule, useSchedules } from './use-schedules.ts'
 import { hasDocument } from '../../jobs/requests/job-result.ts'
 import { FILE_MISSING } from '../../jobs/schedules/last-runs.ts'
 import { RunHistory } from './run-history.tsx'
@@ -34,7 +34,8 @@ export function ScheduleRow({
   now: number
   onGone: () => void
 }): ReactNode {
-  const { name, request, cron, timeZone, enabled } = schedule
+  const { name, request, cron, follows, timeZone, enabled } = schedule
+  const leader = useSchedules().data?.find(({ id }) => id === follows)
   const python = request.python ?? schedule.pythonEnvironment
   const change = useChangeSchedule()
   const shown = change.isPending ? change.variables.changes.enabled === true : enabled
@@ -65,8 +66,8 @@ export function ScheduleRow({
         </div>
       </td>
       <Cell className={rows['when']} label="When">
-        {cronWords(cron)}
-        <FinePrint>{timeZone === ownTimeZone() ? '' : `${timeZone} time`}</FinePrint>
+        {follows ? `After “${leader?.name ?? follows}”` : cronWords(cron)}
+        <FinePrint>{follows || timeZone === ownTimeZone() ? '' : `${timeZone} time`}</FinePrint>
       </Cell>
       <Cell className={rows['when']} label="Next run">
         <NextRun schedule={schedule} now={now} />
@@ -93,14 +94,14 @@ export function ScheduleRow({
 }
 
 function NextRun({
-  schedule: { nextAt, enabled, timeZone },
+  schedule: { nextAt, enabled, timeZone, follows },
   now,
 }: {
   schedule: ScheduleView
   now: number
 }): ReactNode {
   if (!enabled) return <Text c="dimmed">Off</Text>
-  if (nextAt === null) return <Text c="dimmed">Never</Text>
+  if (nextAt === null) return <Text c="dimmed">{follows ? 'After its next success' : 'Never'}</Text>
   const time = Date.parse(nextAt)
   const left = time - now
   return (

@@ -6,5 +6,5 @@ export type ScheduleView = Omit<ScheduleJson, 'lastProblemAt' | 'createdAt'>
 /** The settings of a schedule, without the job that it runs. */
 export type ScheduleRules = Pick<
   ScheduleView,
-  'name' | 'cron' | 'timeZone' | 'missed' | 'overlap' | 'enabled'
->
+  'name' | 'timeZone' | 'missed' | 'overlap' | 'enabled'
+> & { readonly cron?: string; readonly follows?: string }

@@ -7,14 +7,8 @@ import { Hint } from '../shell/texts.ts'
 import { toCron, PRESETS, type CronChoice, type CronPreset } from './cron-choice.ts'
 import { ownTimeZone, readCron } from './cron-reading.ts'
 import styles from './schedules.module.css'
-
-/** The form values that define when a schedule runs. */
-export interface TimingDraft {
-  readonly choice: CronChoice
-  readonly timeZone: string
-  readonly missed: 'skip' | 'once'
-  readonly overlap: 'skip' | 'allow'
-}
+import type { TimingDraft } from './timing-draft.ts'
+import { useSchedules } from './use-schedules.ts'
 
 const PRESET_TITLES: Readonly<Record<CronPreset, string>> = {
   hourly: 'Every hour',
@@ -26,21 +20,43 @@ const PRESET_TITLES: Readonly<Record<CronPreset, string>> = {
 }
 const WEEKDAYS = ['Sunday', 'Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday']
 
-/** The fields for the times of a schedule, with a preview of the next runs. */
-export function TimingFields({
-  timing,
-  onChange,
-  problems,
-}: {
+interface TimingProps {
   timing: TimingDraft
   onChange: (changes: Partial<TimingDraft>) => void
-  problems: Partial<Record<'cron' | 'timeZone', string>>
-}): ReactNode {
-  const { choice, timeZone, missed, overlap } = timing
+  problems: Partial<Record<'cron' | 'follows' | 'timeZone', string>>
+}
+
+/** The fields that say when the schedule `own` runs: at its times, or after another one. */
+export function TimingFields({ own, ...props }: TimingProps & { own?: string }): ReactNode {
+  const { timing, onChange, problems } = props
+  const others = useSchedules().data?.filter(({ id }) => id !== own) ?? []
+  return (
+    <Stack gap="md">
+      {others.length > 0 && (
+        <ValueSelect
+          label="Start"
+          data={[
+            { value: null, label: 'At regular times' },
+            ...others.map(({ id, name }) => ({ value: id, label: `When “${name}” has succeeded` })),
+          ]}
+          value={timing.follows}
+          error={problems.follows}
+          onChange={(follows) => onChange({ follows })}
+        />
+      )}
+      {timing.follows === null && <TimeFields {...props} />}
+      <RuleFields {...props} />
+    </Stack>
+  )
+}
+
+/** The fields for the times of a schedule, with a preview of the next runs. */
+function TimeFields({ timing, onChange, problems }: TimingProps): ReactNode {
+  const { choice, timeZone } = timing
   const choose = (changes: Partial<CronChoice>): void =>
     onChange({ choice: { ...choice, ...changes } })
   return (
-    <Stack gap="md">
+    <>
       <div className={styles['when']}>
         <ValueSelect
           label="How often"
@@ -111,7 +127,14 @@ export function TimingFields({
         />
       </div>
       <Reading cron={toCron(choice)} timeZone={timeZone} />
-      <div className={styles['when']}>
+    </>
+  )
+}
+
+function RuleFields({ timing: { follows, missed, overlap }, onChange }: TimingProps): ReactNode {
+  return (
+    <div className={styles['when']}>
+      {follows === null && (
         <ValueSelect
           label="If the servers were down at that time"
           data={[
@@ -121,17 +144,17 @@ export function TimingFields({
           value={missed}
           onChange={(value) => onChange({ missed: value })}
         />
-        <ValueSelect
-          label="If the previous run is still going"
-          data={[
-            { value: 'skip', label: 'Skip that run' },
-            { value: 'allow', label: 'Run both in parallel' },
-          ]}
-          value={overlap}
-          onChange={(value) => onChange({ overlap: value })}
-        />
-      </div>
-    </Stack>
+      )}
+      <ValueSelect
+        label="If the previous run is still going"
+        data={[
+          { value: 'skip', label: 'Skip that run' },
+          { value: 'allow', label: 'Run both in parallel' },
+        ]}
+        value={overlap}
+        onChange={(value) => onChange({ overlap: value })}
+      />
+    </div>
   )
 }
 

@@ -97,7 +97,7 @@ export function UserBelongings({ user }: { user: UserDetailsJson }): ReactNode {
         items={user.schedules.map(({ id, name, cron, enabled }) => ({
           id,
           title: name,
-          note: enabled ? cron : `${cron}, paused`,
+          note: `${cron || 'After another schedule'}${enabled ? '' : ', paused'}`,
         }))}
       />
       <QuestionDialog

@@ -128,7 +128,7 @@ t.test('lists, shows, stops and reruns jobs', async (t) => {
   t.match(api.requests.at(-1)?.line, /failed=true/)
   const shown = await api.run('show', 'j/1')
   t.match(shown.stdout, /^Id +j1\n[^]*State +Failed, exit code 7\n[^]*Arguments +\["a b"\]\n/)
-  t.equal(api.requests.at(-1)?.line, 'GET /api/v1/jobs/j%2F1')
+  t.equal(api.requests.at(-2)?.line, 'GET /api/v1/jobs/j%2F1')
   t.match(await api.run('stop', 'j1', '--force'), { code: 0, stdout: 'j1  Failed\n' })
   t.match(api.requests.at(-1), { line: 'POST /api/v1/jobs/j1/stop', body: { force: true } })
   t.match(await api.run('run-again', 'j1'), { code: 0 })
@@ -269,7 +269,11 @@ t.test(
     t.match(await api.run('show', 'refit.R'), { code: 0, stdout: /wxyz33/ })
     t.match(await api.run('run-again', 'wxyz'), { code: 0, stdout: /^wxyz33/ })
     t.match(await api.run('stop', 'abcd2'), { code: 0, stdout: /^abcd22/ })
-    t.match(await api.run('logs', 'fit'), { code: 1, stderr: /There is no job fit\. .* job list/ })
+    t.match(await api.run('logs', 'efit'), {
+      code: 1,
+      stderr: /There is no job efit\. .* job list/,
+    })
+    t.match(await api.run('show', 'refit'), { code: 0, stdout: /wxyz33/ })
 
     api.requests.length = 0
     t.match(await api.run('stop', 'fit.R'), {

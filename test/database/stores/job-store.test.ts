@@ -80,7 +80,8 @@ t.test('stores every kind and state, and updates every changeable column', async
     job = (await store.update('changes', job.version, { state })) ?? job
     t.equal(job.state, state)
   }
-  const changes: Required<Omit<JobChanges, 'standsAside'>> = {
+  const changes: Required<Omit<JobChanges, 'standsAside' | 'lacks'>> = {
+    isStoppedByLimit: true,
     warnings: ['Another kernel.'],
     tasks: [{ index: 1, state: 'Finished', exitCode: 0, reason: null }],
     desired: 'killed',
@@ -167,6 +168,7 @@ t.test("the limits count an array's tasks that have not ended", async (t) => {
   await t.rejects(insert('second', { batch }), { message: /each of these 4 tasks counts/ })
   await insert('after')
   await t.rejects(insert('seventh'), { code: 'LIMIT_REACHED' })
+  await store.handOver('before', 1, 2)
   t.equal(await store.handOver('array', 1, 2), 'waits', 'its tasks need two places')
   t.match(await store.handOver('array', 1, 3), { version: 2 })
   t.equal(await store.handOver('after', 1, 3), 'waits')
@@ -177,31 +179,61 @@ t.test("the limits count an array's tasks that have not ended", async (t) => {
 
 t.test('concurrent hand-overs cannot exceed the limit of running jobs', async (t) => {
   for (let at = 0; at < 8; at++) await store.insert(newJob({ id: `turn-${at}`, user: 'uma' }))
-  const ids = Array.from({ length: 8 }, (_, at) => `turn-${7 - at}`)
-  // Retry all hand-overs, newest job first, which is the worst order.
-  const outcomes = new Map<string, unknown>()
-  for (let round = 0; round < 3; round++) {
-    const answers = await Promise.all(ids.map((id) => store.handOver(id, 1, 3)))
-    for (const [at, id] of ids.entries())
-      if (answers[at] !== undefined) outcomes.set(id, answers[at])
-  }
-  const handed = ids.filter((id) => outcomes.get(id) !== 'waits')
-  t.same(handed.sort(), ['turn-0', 'turn-1', 'turn-2'], 'the oldest jobs run first')
+  const turns = await Promise.all(
+    Array.from({ length: 8 }, (_, at) => store.handOver(`turn-${at}`, 1, 3)),
+  )
+  t.equal(turns.filter((turn) => turn === 'waits').length, 5)
+})
+
+t.test('a lost job keeps its place in the limit, because it may still run', async (t) => {
+  for (const id of ['w1', 'w2']) await store.insert(newJob({ id, user: 'wu' }))
+  await store.handOver('w1', 1, 1)
+  await store.update('w1', 2, { state: 'Lost' })
+  t.equal(await store.handOver('w2', 1, 1), 'waits')
+  await store.update('w1', 3, { state: 'Finished' })
+  t.match(await store.handOver('w2', 1, 1), { id: 'w2', version: 2 })
+})
+
+t.test('a node takes a waiting job with its hand-over, unless that node drains', async (t) => {
+  for (const name of ['full', 'empty']) await node(name)
+  await store.insert(newJob({ id: 'taken', node: 'full' }))
+  await store.update('taken', 1, { lacks: 'room' })
+  await nodes.setDraining('empty', true)
+  t.equal(await store.handOver('taken', 2, null, 'empty'), undefined)
+  await nodes.setDraining('empty', false)
+  t.match(await store.handOver('taken', 2, null, 'empty'), {
+    node: 'empty',
+    epoch: 2,
+    lacks: undefined,
+  })
 })
 
 t.test(
-  'waiting jobs start in order, but a job that cannot start does not block the others',
+  'an end and its retry are written together, once, and only the last attempt calls the webhook',
   async (t) => {
-    for (const id of ['w1', 'w2', 'w3']) await store.insert(newJob({ id, user: 'wu' }))
-    t.equal(await store.handOver('w2', 1, 1), 'waits', 'an older job is waiting')
-    await store.update('w1', 1, { standsAside: true, reason: 'The Launcher is away.' })
-    t.equal(await store.handOver('w3', 1, 1), 'waits')
-    t.match(await store.handOver('w2', 1, 1), { id: 'w2', version: 2 })
-    t.equal(await store.handOver('w1', 2, 1), 'waits')
-    await store.update('w2', 2, { state: 'Lost' })
-    t.equal(await store.handOver('w1', 2, 1), 'waits', 'a lost job may still be running')
-    await store.update('w2', 3, { state: 'Finished' })
-    t.match(await store.handOver('w1', 2, 1), { id: 'w1', reason: null })
+    const request = { user: 'rex', retries: 1, webhook: 'https://example.org' }
+    const first = await store.insert(newJob({ id: 'try-1', ...request }))
+    const retry = newJob({
+      id: 'try-2',
+      ...request,
+      attempt: 2,
+      firstJob: 'try-1',
+      notBefore: new Date(5),
+    })
+    const failure = { state: 'Finished', exitCode: 1 } as const
+    t.match(
+      await store.endAndRetry(first, failure, retry),
+      strictly([
+        { ...retry, state: 'Pending' },
+        { ...failure, retryJob: 'try-2' },
+      ]),
+    )
+    t.strictSame(await store.endAndRetry(first, failure, { ...retry, id: 'try-3' }), [])
+    await store.update('try-2', 1, failure)
+    t.strictSame(
+      await db.query(`select job from atelier.webhook_deliveries where user_name = 'rex'`),
+      [{ job: 'try-2' }],
+    )
   },
 )
 

@@ -348,6 +348,15 @@ async function workValues(folder: string, owner: Person, admin: Person): Promise
       (await call(person, 'POST', path, body)).id
   const request = { name: SECRET, args: [ARGUMENT], script: script('ends.sh', `echo ${SECRET}`) }
   const newJob = create('/jobs', { name: SECRET, script: script('waits.sh', 'exec sleep 1000') })
+  const sweepOf = (file: string) =>
+    create('/sweeps', { request: { name: SECRET, script: file }, names: ['n'], rows: [[ARGUMENT]] })
+  const newEndedSweep = async () => {
+    const id = await sweepOf(request.script)()
+    return until(
+      async () =>
+        (await call<{ endedAt: string | null }>(owner, 'GET', `/sweeps/${id}`)).endedAt && id,
+    )
+  }
   const newSession = create('/sessions', { ide: 'jupyterlab', name: SECRET })
   const newSchedule = create('/schedules', {
     name: SECRET,
@@ -371,6 +380,9 @@ async function workValues(folder: string, owner: Person, admin: Person): Promise
     schedule: await newSchedule(),
     publicScript: script('public.sh', 'true'),
     newJob,
+    sweep: await newEndedSweep(),
+    newEndedSweep,
+    newSweep: sweepOf(join(folder, 'waits.sh')),
     newLauncherJob: async () => launcherJobOf(await newJob(), 'Running'),
     newSession,
     async newEndedSession() {

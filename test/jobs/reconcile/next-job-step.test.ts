@@ -312,7 +312,7 @@ t.test('a job is stopped at the time limit of its run', async (t) => {
   t.strictSame(stepAfter(59_999, ['time-limit:60']), { do: 'nothing' })
   t.strictSame(stepAfter(60_000, ['time-limit:60']), {
     do: 'set',
-    changes: { desired: 'stopped', reason },
+    changes: { desired: 'stopped', isStoppedByLimit: true, reason },
   })
   t.strictSame(stepAfter(60_000, []), { do: 'nothing' }, 'an upgrade ends no job')
 })

@@ -25,7 +25,14 @@ import {
   PREPARING_CODE,
 } from '../../../src/launcher/service/job.ts'
 import { ReconcileJobs } from '../../../src/jobs/reconcile/reconcile-jobs.ts'
-import { gpuWork } from '../../../src/jobs/held-job.ts'
+import { Predecessors } from '../../../src/jobs/groups/predecessors.ts'
+import { ReadyLines } from '../../../src/jobs/queue/ready-lines.ts'
+import { ServerLoad } from '../../../src/jobs/queue/server-load.ts'
+import { StartJobs } from '../../../src/jobs/queue/start-jobs.ts'
+import { findQueuePlace } from '../../../src/jobs/queue/queue-place.ts'
+import { BLOCKED_BY_PARENTS } from '../../../src/jobs/queue/wait-sentences.ts'
+import { BusyJobs } from '../../../src/jobs/reconcile/busy-jobs.ts'
+import { foremostJobs, gpuWork } from '../../../src/jobs/held-job.ts'
 import { GpuPool } from '../../../src/placement/gpu-pool.ts'
 import { nodesWith } from '../../fixtures/gpus/gpu-report.ts'
 import { launcherJob, workbenchJob } from '../../fixtures/jobs/job.ts'
@@ -97,6 +104,7 @@ class MemoryLauncher {
 }
 
 const HOUR = 3_600_000
+const GIB = 2 ** 30
 const TOTALS = { outputBytes: 7, cpuSeconds: 1, peakMemoryBytes: 2 }
 
 function nodeWith(
@@ -129,6 +137,7 @@ function nodeWith(
     nodes: ['n1', 'n2'],
     isChecked: true,
     againCalls: 0,
+    usage: {} as Record<string, { cpuPercent: number; residentBytes: number }>,
   }
   const isShared = (cluster: string | null) => cluster === 'hpc'
   const externalClusters = { isShared, has: isShared }
@@ -152,19 +161,33 @@ function nodeWith(
       stopTimeout: 1000,
     }),
   })
-  const task = new ReconcileJobs({
+  const pool = new GpuPool({
+    nodes: () => nodesWith(gpus),
+    open: () => state.nodes,
+    work: () => gpuWork([], foremostJobs(unfinished)),
+    clusters: [null],
+  })
+  const load = new ServerLoad({
     ...shared,
-    steps,
-    gpus: new GpuPool({
-      nodes: () => nodesWith(gpus),
-      open: () => state.nodes,
-      work: () => gpuWork([], unfinished.all()),
-      clusters: [null],
+    servers: () => new Map(['n1', 'n2'].map((name) => [name, { cpus: 4, memoryBytes: 11 * GIB }])),
+    reservePercent: () => 0,
+    sessions: () => [],
+    usage: { of: ({ jobId }) => state.usage[jobId ?? ''] as never },
+  })
+  const currentJobs = async (id: string) =>
+    [...store.rows.values()].filter((row) => (row.firstJob ?? row.id) === id).slice(-1) as never
+  const predecessors = new Predecessors({ ...shared, groups: { currentJobs } as never })
+  const busy = new BusyJobs({ ...shared, again: () => void state.againCalls++ })
+  const queue = { ...shared, steps, busy, load, gpus: pool }
+  const task = new ReconcileJobs({
+    ...queue,
+    starter: new StartJobs({
+      ...queue,
+      ready: new ReadyLines({ ...queue, predecessors, takesJobs: () => !state.draining }),
+      gate: { isOpen: async () => state.isChecked },
+      limitsOf: async () => ({ jobs: most }),
     }),
     orphans: new JobOrphans({ ...shared, stopTimeout: () => 1000, keptFor: () => Infinity }),
-    gate: { isOpen: async () => state.isChecked },
-    limitsOf: async () => ({ jobs: most }),
-    again: () => void state.againCalls++,
   })
   const shutdown = new AbortController()
   const job = (id = 'job-1') => store.rows.get(id)
@@ -312,7 +335,11 @@ t.test('jobs over the limit of their user show that they wait, and start in orde
   const node = nodeWith(jobs, { most: 1 })
   await node.run(2)
   t.strictSame(node.launcher.submitted, ['a', 'other'])
-  for (const id of ['b', 'c']) t.equal(node.job(id)?.reason, turnSentence(1))
+  for (const [ahead, id] of ['b', 'c'].entries())
+    t.strictSame(findQueuePlace(node.unfinished, node.job(id) ?? A), {
+      reason: turnSentence(1),
+      ahead,
+    })
   node.launcher.end('L-a')
   await node.run(2)
   t.strictSame(node.launcher.submitted, ['a', 'other', 'b'])
@@ -499,7 +526,7 @@ t.test('a job that does not fit keeps the unused GPU from later jobs', async (t)
 t.test("a job at its user's limit leaves the GPU to the next user", async (t) => {
   const jobs = [withGpus('a', 1), withGpus('b', 1, 'a'), withGpus('c', 1)]
   const node = nodeWith(jobs, { most: 1, gpus: { n1: 2 } })
-  await node.run()
+  await node.run(2)
   t.strictSame(node.launcher.submitted, ['a', 'c'])
   t.equal(node.job('b')?.reason, turnSentence(1))
 })
@@ -558,4 +585,93 @@ t.test('after a failover, the row of a moved job belongs to its second try', asy
     orphanJobStep({ ...launcherJob(), epoch: 2 }, { ...A, submittedAt: new Date() }, 0),
     'take-back',
   )
+})
+
+const sized = (id: string, gib: number, more: Partial<WorkbenchJob> = {}) =>
+  named(id, { options: { memoryMib: gib * 1024 }, ...more })
+
+t.test('a job waits until its memory is free, which counts what others really use', async (t) => {
+  const node = nodeWith([named('a')])
+  await node.run()
+  node.state.usage = { 'L-a': { cpuPercent: 0, residentBytes: 6 * GIB } }
+  node.store.rows.set('b', sized('b', 5))
+  await node.run()
+  t.match(node.job('b'), {
+    reason: 'Waiting for 5.0 GiB of memory, which other jobs have.',
+    lacks: 'room',
+  })
+  node.launcher.end('L-a')
+  await node.run(2)
+  t.match(node.job('b'), { state: 'Running' })
+})
+
+t.test('a node takes the jobs that lack room elsewhere, and leaves the others', async (t) => {
+  const elsewhere = { node: 'n2', standsAside: true }
+  const jobs = [
+    sized('a', 6, { ...elsewhere, lacks: 'room' }),
+    sized('b', 6, elsewhere),
+    named('c', { node: 'n2' }),
+  ]
+  for (const draining of [true, false]) {
+    const node = nodeWith(jobs)
+    node.state.draining = draining
+    node.unfinished.apply(jobs)
+    await node.run(2)
+    t.strictSame(node.launcher.submitted, draining ? [] : ['a'])
+  }
+})
+
+t.test("an older job on another node comes first in its user's limit", async (t) => {
+  const older = named('a', { node: 'n2' })
+  const node = nodeWith([older, named('b')], { most: 1 })
+  node.unfinished.apply([older])
+  await node.run()
+  t.equal(node.job('b')?.reason, turnSentence(1))
+})
+
+t.test('a step waits for a success, which a retry after its pause may bring', async (t) => {
+  const pass = stoppedClock(t)
+  const node = nodeWith([named('a', { retries: 1 }), named('step', { after: ['a'] })])
+  await node.run()
+  t.equal(node.job('step')?.reason, 'Waiting for the job a (a).')
+  node.launcher.end('L-a', { status: 'Finished', exitCode: 1 })
+  await node.run(3)
+  const retry = node.job('a')?.retryJob
+  t.match(node.job(retry), {
+    submittedAt: null,
+    reason: /attempt 2 of 2. It starts 15 seconds after/,
+  })
+  pass(HOUR / 60)
+  await node.run(2)
+  t.strictSame(node.launcher.submitted, ['a', 'a'])
+  node.launcher.end('L-a')
+  await node.run(3)
+  t.strictSame(node.launcher.submitted, ['a', 'a', 'step'])
+})
+
+t.test(
+  'a job that the Launcher has forgotten gets no retry, because it may still run',
+  async (t) => {
+    const node = nodeWith([{ ...A, retries: 1, submittedAt: new Date(), jobId: 'L-a' }])
+    await node.run(2)
+    t.strictSame([node.job()?.reason, node.store.rows.size], [FORGOTTEN, 1])
+  },
+)
+
+t.test('if idle parents have all the memory for minutes, a child fails', async (t) => {
+  const pass = stoppedClock(t)
+  const node = nodeWith([sized('parent', 6)])
+  await node.run()
+  node.store.rows.set('child', sized('child', 6, { parent: 'parent' }))
+  const wait = async (cpuPercent: number) => {
+    node.state.usage = { 'L-parent': { cpuPercent, residentBytes: 1 } }
+    for (let second = 0; second < 400; second++) {
+      await node.run()
+      pass(1000)
+    }
+  }
+  await wait(100)
+  t.equal(node.job('child')?.state, 'Pending', 'a parent that computes may end by itself')
+  await wait(0)
+  t.match(node.job('child'), { state: 'Failed', reason: BLOCKED_BY_PARENTS })
 })

@@ -64,6 +64,7 @@ function newSite() {
     limits: { of: async () => site.limits as UserLimits },
     keepEnvironment: async (user, asked) => ({ ...asked, keptEnvironment: `/new/${user}` }),
     minInterval: () => 600,
+    requireGroups: () => {},
   })
   const change = (edit: Parameters<Schedules['changeSchedule']>[2]) =>
     schedules.changeSchedule('ann', 's1', edit)

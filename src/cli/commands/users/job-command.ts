@@ -14,20 +14,22 @@ import {
   waitForJobs,
   type ListOptions,
   type RunAgainOptions,
+  type ShowOptions,
   type StopOptions,
   type SubmitOptions,
 } from '../../jobs/job-actions.ts'
 import { followLogs, type LogOptions } from '../../jobs/job-logs.ts'
 import type { Options } from '../../client/job-clients.ts'
-import { idOnlyOption, withJobOptions, withTarget } from '../../options/job-options.ts'
-import { withResources } from '../../options/resource-flags.ts'
+import { idOnlyOption, oneMore, withJobOptions, withTarget } from '../../options/job-options.ts'
+import { parseCpus, parseMemory, withResources } from '../../options/resource-flags.ts'
+import { parseDuration } from '../../options/times.ts'
 import { webhookSecretCommand } from './webhook-command.ts'
 import { wordsOf } from '../../run-program.ts'
 
 export function jobCommand(context: CliContext): Command {
   const job = new Argument(
     '<job>',
-    'the name of the job, its id, or the first 4 or more characters of its id',
+    'the name of the job or sweep, its id, or the first 4 or more characters of its id',
   )
 
   const jobs = new Argument('<job...>', `${job.description}; several are possible`)
@@ -48,6 +50,11 @@ export function jobCommand(context: CliContext): Command {
         'atelier job submit fit.ipynb alpha=0.1 --mail',
         'runs a notebook with a parameter, and mails you at its end',
       ],
+      [
+        'atelier job submit fit.ipynb --each alpha=0.1,0.5 --each seed=1..10',
+        'runs a sweep of 20 jobs',
+      ],
+      ['atelier job submit collect.py --after fit', 'runs once that sweep has succeeded'],
       ['atelier job submit --command nightly', 'runs a command that the configuration allows'],
       [
         'atelier job submit train.py --cluster Slurm --cpus 8 --memory 32G --time 2d',
@@ -59,6 +66,20 @@ export function jobCommand(context: CliContext): Command {
     .addArgument(new Argument('[file]', 'the file to run'))
     .addArgument(new Argument('[arguments...]', 'command-line arguments for the job'))
     .option('--name <name>', 'a name for the job')
+    .option(
+      '--each <name=values>',
+      'run a job for each value, such as alpha=0.1,0.5 or seed=1..10; repeatable for all combinations. A value replaces its {name} in the arguments and in --env, or else follows the arguments',
+      oneMore,
+    )
+    .option(
+      '--each-row <file>',
+      'run a job for each row of a CSV file whose first row has the names',
+    )
+    .option(
+      '--after <job>',
+      'start only after this job or sweep has succeeded; repeatable',
+      oneMore,
+    )
     .addOption(idOnlyOption())
     .option(
       '-f, --follow',
@@ -76,7 +97,7 @@ export function jobCommand(context: CliContext): Command {
   const list = apiCommand('list', {
     summary: 'show your jobs',
     description:
-      'Shows your jobs, newest first: id, name, state, exit code, submission time, run time and the reason for the state.',
+      'Shows your jobs, newest first: id, name, state, exit code, submission time, run time and the reason for the state. A sweep has one line, except with --json.',
     examples: [
       ['atelier job list', 'the newest 50 jobs'],
       ['atelier job list --state Pending --state Running', 'jobs that have not ended'],
@@ -98,11 +119,13 @@ export function jobCommand(context: CliContext): Command {
 
   const show = apiCommand('show', {
     summary: 'show the details of a job',
-    description: 'Shows what a job runs, its state, where and when it ran, and its resource usage.',
+    description:
+      'Shows what a job runs, its state, where and when it ran, and its resource usage. For a sweep, it shows a table of its jobs.',
     examples: [['atelier job show 4f0q2m8x1c7z', 'as text']],
   })
     .addArgument(job)
-    .action((id: string, options: Options) => showJob(context, id, options))
+    .option('--packages', 'show only the versions of the packages with which the job has started')
+    .action((id: string, options: Options & ShowOptions) => showJob(context, id, options))
 
   const logs = describe(withLocalServer(new Command('logs')), {
     summary: 'print the output of a job',
@@ -129,7 +152,7 @@ export function jobCommand(context: CliContext): Command {
   const wait = apiCommand('wait', {
     summary: 'wait until jobs have ended',
     description:
-      'Waits until all of these jobs have ended, even across restarts of the server, and prints how they ended. It exits with 0 if all have succeeded. Otherwise it exits like "job logs --follow" for the first one that has not.',
+      'Waits until all of these jobs and sweeps have ended with their retries, even across restarts of the server, and prints how they ended. It exits with 0 if all have succeeded. Otherwise it exits like "job logs --follow" for the first one that has not.',
     examples: [['atelier job wait 4f0q 9x2k', 'in a script, before the next step']],
   })
     .addArgument(jobs)
@@ -137,7 +160,7 @@ export function jobCommand(context: CliContext): Command {
 
   const stop = apiCommand('stop', {
     summary: 'stop jobs',
-    description: 'Stops jobs with SIGTERM, or kills them. A waiting job is canceled.',
+    description: 'Stops jobs and sweeps with SIGTERM, or kills them. A waiting job is canceled.',
     examples: [
       ['atelier job stop 4f0q2m8x1c7z', 'sends SIGTERM'],
       ['atelier job stop 4f0q2m8x1c7z --force', 'kills it at once'],
@@ -150,10 +173,21 @@ export function jobCommand(context: CliContext): Command {
 
   const again = apiCommand('run-again', {
     summary: 'submit a job again',
-    description: 'Submits a new job with the same file, arguments and variables.',
-    examples: [['atelier job run-again 4f0q2m8x1c7z', 'prints the id of the new job']],
+    description:
+      'Submits a new job with the same file, arguments and variables. The jobs of a sweep are repeated within that sweep. Jobs that wait for the earlier job then wait for the new one.',
+    examples: [
+      ['atelier job run-again 4f0q2m8x1c7z', 'prints the id of the new job'],
+      [
+        'atelier job run-again fit --failed --memory 8G',
+        'repeats the failed jobs of a sweep with more memory',
+      ],
+    ],
   })
     .addArgument(jobs)
+    .option('--failed', 'repeat only the jobs that have ended without success')
+    .option('--cpus <number>', 'another number of processors', parseCpus)
+    .option('--memory <size>', 'another size of memory, such as 8G', parseMemory)
+    .option('--time <duration>', 'another time limit, such as 8h', parseDuration)
     .option('--same-image', 'use the version of the image that the job had, not the current one')
     .addOption(idOnlyOption())
     .option(

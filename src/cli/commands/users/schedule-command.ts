@@ -43,6 +43,10 @@ export function scheduleCommand(context: CliContext): Command {
           'atelier schedule create --cron "0 * * * *" --missed once sync.py -- --all',
           'every hour; after an outage, one run replaces all missed runs',
         ],
+        [
+          'atelier schedule create --after fetch.py report.qmd',
+          'runs whenever that schedule has succeeded',
+        ],
         ['atelier schedule create --cron "0 2 * * *" --command nightly', 'runs an allowed command'],
       ],
     }),
@@ -144,7 +148,11 @@ function withChoices(command: Command): Command {
         'the times as minute hour day month weekday, in quotes, or a name such as @daily',
       )
         .argParser(parseTimes)
-        .makeOptionMandatory(isNew),
+        .conflicts('after'),
+    )
+    .option(
+      '--after <schedule>',
+      'instead of times: run after each successful job of this schedule',
     )
     .option('--time-zone <zone>', `the time zone, such as Europe/Berlin${unless("this machine's")}`)
     .option('--name <name>', 'a name for the schedule')

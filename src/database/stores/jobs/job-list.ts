@@ -15,7 +15,7 @@ export function jobListStatement(query: JobListQuery): Statement {
   const place = (value: unknown) => `$${values.push(storable(value))}`
   const equal = (column: string, value: string | undefined) =>
     value === undefined ? [] : [`${column} = ${place(value)}`]
-  const conditions = [
+  const filters = [
     ...equal('user_name', query.user),
     ...(query.users === undefined
       ? []
@@ -25,12 +25,17 @@ export function jobListStatement(query: JobListQuery): Statement {
     ...equal('cluster', query.cluster),
     ...equal('node', query.node),
     ...equal('schedule', query.schedule),
+    ...equal('sweep', query.sweep),
     ...(query.states === undefined ? [] : [`state = any(${place(query.states)})`]),
     ...(query.outcomes === undefined ? [] : [`${JOB_END_STATE} = any(${place(query.outcomes)})`]),
     ...(query.failed === undefined ? [] : [query.failed ? WENT_WRONG : `not ${WENT_WRONG}`]),
     ...(query.text === undefined ? [] : [holdsText(place(query.text.toLowerCase()))]),
     ...(query.createdFrom === undefined ? [] : [`created_at >= ${place(query.createdFrom)}`]),
     ...(query.createdBefore === undefined ? [] : [`created_at < ${place(query.createdBefore)}`]),
+  ]
+  const conditions = [
+    ...filters,
+    ...(query.onePerSweep ? [standsForSweep(filters)] : []),
     ...(query.after === undefined
       ? []
       : [
@@ -42,8 +47,21 @@ export function jobListStatement(query: JobListQuery): Statement {
   return { sql, values }
 }
 
+/** Selects the newest matching job of each sweep. A job of a sweep does not match once it has been repeated. */
+function standsForSweep(filters: readonly string[]): string {
+  const isCurrent = (job: string) =>
+    `not exists (select from atelier.jobs as later where later.first_job = coalesce(${job}.first_job, ${job}.id) and later.created_at > ${job}.created_at)`
+  return `(sweep is null or ${isCurrent('jobs')} and not exists (
+    select from atelier.jobs as other
+    where other.sweep = jobs.sweep and (other.created_at, other.id) > (jobs.created_at, jobs.id)
+      and ${[...filters, isCurrent('other')].join(' and ')}
+    order by other.created_at, other.id offset 0))`
+}
+
 function holdsText(place: string): string {
-  const optional = ['script', 'command', 'cluster_job_id'].map((name) => `coalesce(${name}, '')`)
+  const optional = ['script', 'command', 'sweep', 'cluster_job_id'].map(
+    (name) => `coalesce(${name}, '')`,
+  )
   const columns = ['name', 'id', ...optional]
   return `(${columns.map((column) => `strpos(lower(${column}), ${place}) > 0`).join(' or ')})`
 }

@@ -1,5 +1,5 @@
 import type { JobChanges, NewJob } from '../../../jobs/job-store.ts'
-import type { WorkbenchJob } from '../../../jobs/workbench-job.ts'
+import type { JobLinks, WorkbenchJob } from '../../../jobs/workbench-job.ts'
 import { storable } from '../../storable-text.ts'
 import { toAssignments, type Columns } from '../columns.ts'
 
@@ -39,6 +39,9 @@ export function toJob(row: JobRow): WorkbenchJob {
     webhook: row.webhook,
     ...(row.notify != null && { notify: row.notify }),
     ...(row.results != null && { results: row.results }),
+    ...(row.retries != null && { retries: row.retries }),
+    ...(row.requests_limits && { requestsLimits: true }),
+    ...toLinks(row),
     schedule: row.schedule,
     tick: row.tick,
     ...(row.idempotency_key != null && {
@@ -51,10 +54,14 @@ export function toJob(row: JobRow): WorkbenchJob {
     version: row.version,
     desired: row.desired,
     ...(row.is_stopped_by_owner && { isStoppedByOwner: true }),
+    ...(row.is_stopped_by_limit && { isStoppedByLimit: true }),
     state: row.state,
     reason: row.reason,
     ...(row.warnings != null && { warnings: row.warnings }),
     ...(row.stands_aside && row.submitted_at === null && { standsAside: true }),
+    ...(row.lacks && row.submitted_at === null && { lacks: row.lacks }),
+    ...(row.not_before != null && { notBefore: row.not_before }),
+    ...(row.retry_job != null && { retryJob: row.retry_job }),
     host: row.host,
     workingDirectory: row.working_directory,
     submittedAt: row.submitted_at,
@@ -74,6 +81,18 @@ export function toJob(row: JobRow): WorkbenchJob {
   }
 }
 
+function toLinks(row: JobRow): JobLinks {
+  return {
+    ...(row.parent != null && { parent: row.parent }),
+    ...(row.sweep != null && { sweep: row.sweep }),
+    ...(row.sweep_row != null && { sweepRow: row.sweep_row }),
+    ...(row.after != null && { after: row.after }),
+    ...(row.repeats != null && { repeats: row.repeats }),
+    ...(row.first_job != null && { firstJob: row.first_job }),
+    ...(row.attempt != null && { attempt: row.attempt }),
+  }
+}
+
 function toNumber(text: string | null): number | null {
   return text === null ? null : Number(text)
 }
@@ -81,6 +100,8 @@ function toNumber(text: string | null): number | null {
 const COLUMNS = {
   desired: 'desired',
   isStoppedByOwner: 'is_stopped_by_owner',
+  isStoppedByLimit: 'is_stopped_by_limit',
+  lacks: 'lacks',
   state: 'state',
   reason: 'reason',
   warnings: 'warnings',
@@ -137,6 +158,10 @@ export function newJobColumns(
     schedule: job.schedule,
     session: job.session,
     node: job.node,
+    parent: job.parent ?? null,
+    sweep: job.sweep ?? null,
+    repeats: job.repeats ?? null,
+    first_job: job.firstJob ?? null,
     idempotency_key: marks.key,
     idempotency_fingerprint: marks.fingerprint,
   }
@@ -144,6 +169,10 @@ export function newJobColumns(
   return [
     ...columnsOf(texts, 'text'),
     ...columnsOf({ args, environment, limits, options, batch, notify, results }, 'jsonb'),
+    ...columnsOf({ sweep_row: job.sweepRow ?? null, after: job.after ?? null }, 'jsonb'),
+    ...columnsOf({ retries: job.retries ?? null, attempt: job.attempt ?? null }, 'integer'),
+    { name: 'requests_limits', type: 'boolean', value: job.requestsLimits ?? null },
+    { name: 'not_before', type: 'timestamptz', value: job.notBefore ?? null },
     { name: 'follows_first_line', type: 'boolean', value: job.followsFirstLine ?? null },
     { name: 'tick', type: 'timestamptz', value: job.tick },
   ]

@@ -11,25 +11,19 @@ import type {
 import type { WorkbenchJob } from '../../../jobs/workbench-job.ts'
 import type { Idempotency, TakenShare } from '../../../sessions/session-store.ts'
 import { sendHint } from '../../hints.ts'
+import { expireKey, KEY_LIFE } from './job-keys.ts'
 import { jobListStatement } from './job-list.ts'
 import { jobAssignments, furtherTasks, type JobRow, newJobColumns, toJob } from './job-row.ts'
 import { takeBackJob } from './job-take-back.ts'
+import { nodeOf } from './node-check.ts'
 import { originSetting, originValue } from '../audit/origin-setting.ts'
 import { storableText } from '../../storable-text.ts'
 import { StoreWithVariables } from './variable-rows.ts'
 import { accessValue } from '../users/access-check.ts'
 
-const KEY_LIFE = "interval '24 hours'"
 const LIVING = "state not in ('Finished', 'Failed', 'Killed', 'Canceled')"
-/**
- * Checks the node in the statement itself, with a lock, so that a draining node gets no job that
- * was placed a moment earlier. On a node with a deadline, a job can wait for the end of the drain.
- * The check of `access` comes first, so that the node is not locked while that check waits.
- */
-const nodeOf = (name: string, access = 'null'): string => `with
-  access as materialized (select atelier.require_access(${access})), node as materialized (
-  select (draining and deadline is null) or retiring_since is not null or left_at is not null or lost_at is not null as closed
-  from atelier.nodes, access where name = ${name} for share of nodes)`
+/** How many of the newest waiting jobs `active` reads. */
+const NEWEST_WAITING = 20
 const ONCE = 'on conflict (user_name, idempotency_key) where idempotency_key is not null do nothing'
 
 /** The result of an insert with a limit: the new row, or none, and the previous number of jobs. */
@@ -63,6 +57,17 @@ export class PostgresJobStore extends StoreWithVariables implements JobStore {
     return rows.map(this.#toJob)
   }
 
+  async active(node: string): Promise<readonly WorkbenchJob[]> {
+    const rows = await this.database.query<JobRow>(
+      `select * from atelier.jobs where node = $1 and submitted_at is not null and ${LIVING}
+       union all (select * from atelier.jobs where node = $1 and submitted_at is null and state = 'Pending'
+                  order by created_at desc limit ${NEWEST_WAITING})
+       order by created_at, id`,
+      [storableText(node)],
+    )
+    return rows.map(this.#toJob)
+  }
+
   /**
    * Inserts a job in state Pending. Throws NO_NODE if its node accepts no jobs, and LIMIT_REACHED
    * above the limit.
@@ -83,11 +88,7 @@ export class PostgresJobStore extends StoreWithVariables implements JobStore {
     once: Idempotency,
     maxUnfinished: number | null = null,
   ): Promise<WorkbenchJob | undefined> {
-    await this.database.query(
-      `update atelier.jobs set idempotency_key = null
-       where user_name = $1 and idempotency_key = $2 and created_at <= now() - ${KEY_LIFE}`,
-      [job.user, once.key].map(storableText),
-    )
+    await expireKey(this.database, job.user, once.key)
     return this.#insert(job, maxUnfinished, ONCE, [once.key, once.fingerprint])
   }
 
@@ -118,6 +119,31 @@ export class PostgresJobStore extends StoreWithVariables implements JobStore {
     return this.#hint(rows)[0]
   }
 
+  /** Uses one statement, so that no client sees a failure that will be retried without its retry. */
+  async endAndRetry(
+    { id, version }: Pick<WorkbenchJob, 'id' | 'version'>,
+    changes: JobChanges,
+    retry: NewJob,
+  ): Promise<readonly WorkbenchJob[]> {
+    const { sql, values } = jobAssignments(changes, 4)
+    const columns = newJobColumns(this.variables.stored(retry), { key: null, fingerprint: null })
+    const places = columns.map(({ type }, place) => `$${place + 4 + values.length}::${type}`)
+    const rows = await this.database.query<JobRow>(
+      `with ended as (
+           update atelier.jobs set ${sql}, retry_job = (
+             select $3::text where not exists (select from atelier.users where user_name = jobs.user_name and locked_at is not null))
+           where id = $1 and version = $2 returning *),
+         retry as (
+           insert into atelier.jobs (${columns.map(({ name }) => name).join(', ')})
+           select ${places.join(', ')} from ended where retry_job is not null on conflict (id) do nothing returning *),
+         shown as (
+           update atelier.schedules set last_job = retry.id from retry where schedules.id = retry.schedule and last_job = $1)
+       select * from retry union all select * from ended`,
+      [storableText(id), version, retry.id, ...values, ...columns.map(({ value }) => value)],
+    )
+    return this.#hint(rows)
+  }
+
   /**
    * Compares the version and updates in one statement. Counting requires a lock per user, so it is
    * skipped for users without a limit. The further tasks of an array count like other jobs. A retiring node starts no job.
@@ -126,23 +152,25 @@ export class PostgresJobStore extends StoreWithVariables implements JobStore {
     id: string,
     version: number,
     most: number | null,
+    takenBy?: string,
   ): Promise<WorkbenchJob | 'waits' | undefined> {
     const isOpen = "id = $1 and version = $2 and submitted_at is null and state = 'Pending'"
     const [row] = await this.database.query<CountedRow>(
       `with holder as materialized (
-           select retiring_since is not null and lost_at is null as retires from atelier.nodes
-           where name = (select node from atelier.jobs where id = $1) for share),
+           select retiring_since is not null and lost_at is null or $4::text is not null and (draining or lost_at is not null) as refuses
+           from atelier.nodes where name = coalesce($4, (select node from atelier.jobs where id = $1)) for share),
          job as materialized (
            select id, user_name, least(atelier.job_weight(jobs, true), $3::int) as weight from atelier.jobs where ${isOpen}
-             and not coalesce((select retires from holder), false)
+             and not coalesce((select refuses from holder), false)
              and not exists (select from atelier.users where user_name = jobs.user_name and locked_at is not null)),
          used as materialized (
-           select case when $3::int is not null then atelier.count_jobs(user_name, id) + greatest(weight - 1, 0) end as count from job),
+           select case when $3::int is not null then atelier.count_running_jobs(user_name) + greatest(weight - 1, 0) end as count from job),
          changed as (
-           update atelier.jobs set submitted_at = now(), reason = null, stands_aside = false, version = version + 1
+           update atelier.jobs set submitted_at = now(), reason = null, stands_aside = false, lacks = null,
+             node = coalesce($4, node), epoch = epoch + ($4 is not null)::int, version = version + 1
            from used where ${isOpen} and coalesce(count < $3::int, true) returning jobs.*)
        select changed.*, count as used from used left join changed on true`,
-      [storableText(id), version, most],
+      [storableText(id), version, most, takenBy ?? null],
     )
     if (isRow(row)) return this.#hint([row])[0]
     return row?.used != null && most !== null && row.used >= most ? 'waits' : undefined
@@ -160,7 +188,7 @@ export class PostgresJobStore extends StoreWithVariables implements JobStore {
   async #move(id: string, version: number, node: string, hasFailed: boolean) {
     const rows = await this.database.query<JobRow>(
       `${nodeOf('$3')} update atelier.jobs set
-         node = $3, epoch = epoch + 1, version = version + 1, reason = null, stands_aside = false,
+         node = $3, epoch = epoch + 1, version = version + 1, reason = null, stands_aside = false, lacks = null,
          submitted_at = null, failed_on = case when $4 then jobs.node else failed_on end
        where id = $1 and version = $2 and (submitted_at is null or $4) and state = 'Pending'
          and not coalesce((select closed from node), false) returning *`,
@@ -224,7 +252,7 @@ export class PostgresJobStore extends StoreWithVariables implements JobStore {
     const places = columns.map(({ type }, place) => `$${place + 6}::${type}`)
     const [row] = await this.database.query<CountedRow>(
       `${nodeOf('$1', '$5')},
-         used as materialized (select case when $3::int is not null then atelier.count_jobs($2) + ${furtherTasks(job)} end as count from access),
+         used as materialized (select case when $3::int is not null then atelier.count_unfinished_jobs($2) + ${furtherTasks(job)} end as count from access),
          inserted as (
            insert into atelier.jobs (${columns.map(({ name }) => name).join(', ')})
            select ${places.join(', ')} from used

@@ -13,6 +13,7 @@ export function toSchedule(row: ScheduleRow): Schedule {
     user: row.user_name,
     name: row.name,
     cron: row.cron,
+    ...(row.follows != null && { follows: row.follows }),
     timeZone: row.time_zone,
     missed: row.missed,
     overlap: row.overlap,
@@ -33,6 +34,7 @@ export function toSchedule(row: ScheduleRow): Schedule {
 const COLUMNS = {
   name: 'name',
   cron: 'cron',
+  follows: 'follows',
   timeZone: 'time_zone',
   missed: 'missed',
   overlap: 'overlap',

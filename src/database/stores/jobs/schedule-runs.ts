@@ -6,7 +6,7 @@ import { isFinalJob } from '../../../jobs/workbench-job.ts'
 export const LAST_JOBS = `(
   select coalesce(json_agg(job), '[]') from (
     select id, created_at as at, state, exit_code as "exitCode", reason from atelier.jobs
-    where schedule = schedules.id order by created_at desc limit ${LAST_RUNS}) as job) as last_jobs`
+    where schedule = schedules.id and retry_job is null order by created_at desc limit ${LAST_RUNS}) as job) as last_jobs`
 
 /** The assignment that records the due run as skipped, with the problem in $4. */
 export const NOTE_SKIP = `skipped_runs = (jsonb_build_object('at', next_at, 'problem', $4::text) || skipped_runs) - ${LAST_RUNS}`

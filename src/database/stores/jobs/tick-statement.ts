@@ -44,7 +44,7 @@ export async function runTick(
        select exists (select from due) as due, coalesce((select closed from node), false) as closed,
          exists (select from due join atelier.jobs on jobs.schedule = due.id and due.overlap = 'skip'
                  where state in ('Pending', 'Running', 'Suspended') and tick is distinct from $8) as busy,
-         case when $5::int is not null and exists (select from due) then atelier.count_jobs($6) + ${furtherTasks(job)} end as used),
+         case when $5::int is not null and exists (select from due) then atelier.count_unfinished_jobs($6) + ${furtherTasks(job)} end as used),
      inserted as (
        insert into atelier.jobs (${columns.map(({ name }) => name).join(', ')})
        select ${places.join(', ')} from seen

@@ -8,7 +8,7 @@ export async function findUnmailedJobs(
 ): Promise<readonly string[]> {
   const rows = await database.query<{ id: string }>(
     `select id from atelier.jobs
-     where schedule = $1 and notify ? 'documentTo' and (
+     where schedule = $1 and retry_job is null and notify ? 'documentTo' and (
        is_mailed is null and coalesce(ended_at > now() - interval '7 days', true)
        or id in (select job from atelier.mail_deliveries where kind = 'documents' and state = 'waiting'))
      order by id`,

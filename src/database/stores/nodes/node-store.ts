@@ -17,7 +17,10 @@ import { PostgresStore } from '../postgres-store.ts'
 
 /** A row of the table `atelier.nodes` with the columns of `NODE_COLUMNS`. */
 type NodeTableRow = Columns<
-  Omit<NodeRow, 'deadline' | 'maintained' | 'gpus' | 'memory' | 'protocolLevel' | 'isRetiring'>
+  Omit<
+    NodeRow,
+    'deadline' | 'maintained' | 'gpus' | 'memory' | 'size' | 'protocolLevel' | 'isRetiring'
+  >
 > & {
   readonly deadline: Date | null
   readonly deadline_reason: string | null
@@ -25,6 +28,7 @@ type NodeTableRow = Columns<
   readonly maintained_from: Date | null
   readonly maintained_until: Date | null
   readonly gpus: unknown
+  readonly processors: number | null
   readonly memory_bytes: string | null
   readonly available_memory_bytes: string | null
   readonly fence_tried_at: Date | null
@@ -110,6 +114,7 @@ function toNode(row: NodeTableRow): NodeRow {
     ...(gpus && { gpus }),
     ...(total &&
       available && { memory: { totalBytes: Number(total), availableBytes: Number(available) } }),
+    ...(total && row.processors && { size: { cpus: row.processors, memoryBytes: Number(total) } }),
     ...(row.start_problem && { startProblem: row.start_problem }),
     ...(row.demoted_at && { demotedAt: row.demoted_at }),
     ...(isSinceLoss(row.dead_at) && { deadAt: row.dead_at }),

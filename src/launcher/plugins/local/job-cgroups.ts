@@ -82,6 +82,13 @@ export class JobCgroups {
     return undefined
   }
 
+  /** Like `memory`, but also without the cache of files that are in use. */
+  heldMemory(folders: readonly string[]): number | undefined {
+    const used = this.memory(folders)
+    const cache = this.#paths?.version === 1 ? /^total_active_file (\d+)$/m : /^active_file (\d+)$/m
+    return used && Math.max(0, used - this.#count(folders, 'memory.stat', cache))
+  }
+
   /** Returns the bytes of files in memory that count toward the limit of these cgroups. */
   filesInMemory(folders: readonly string[]): number {
     return this.#count(folders, 'memory.stat', /^shmem (\d+)$/m)

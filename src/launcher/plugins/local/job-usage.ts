@@ -75,6 +75,9 @@ export class JobUsage implements UsageMeter {
     const megabytes = (kind: 'residentBytes' | 'virtualBytes') =>
       memory.reduce((sum, each) => sum + each[kind], 0) / MEGABYTE
     const together = job.memory
+    const heldBytes = job.heldMemory
+    // This also reaches jobs without a cgroup, and processes that were just starting at the last call.
+    job.yieldAboveRequest(heldBytes ?? megabytes('residentBytes') * MEGABYTE)
     const background = this.#background.get(job) ?? new BackgroundPrograms()
     this.#background.set(job, background)
     return {
@@ -83,6 +86,7 @@ export class JobUsage implements UsageMeter {
       // The cgroup counts pages that several processes share only once.
       residentMemory: together === undefined ? megabytes('residentBytes') : together / MEGABYTE,
       virtualMemory: megabytes('virtualBytes'),
+      heldBytes,
       peakBytes: memory.reduce((largest, { peakBytes }) => Math.max(largest, peakBytes), 0),
       memoryKills: job.memoryKills,
       ...measureTerminals(processes, background.find(processes)),

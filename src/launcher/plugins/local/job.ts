@@ -4,7 +4,7 @@ import { closeSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import { sendSignal } from '../../../system/send-signal.ts'
-import { keptOutput } from '../../service/plugin-requests.ts'
+import { keptOutput, requestedMemory } from '../../service/plugin-requests.ts'
 import type { Log } from '../../../log.ts'
 import {
   INTERRUPTED_CODE,
@@ -34,6 +34,7 @@ import {
 } from '../kit/processes.ts'
 import { awaitedByRuntime, withoutRuntime } from './images/runtime-processes.ts'
 import { OutputFile } from './job-files.ts'
+import { killFirst } from './oom-scores.ts'
 import { OrderMarks } from './order-marks.ts'
 import { finishDrain } from './output-drain.ts'
 
@@ -66,6 +67,7 @@ export class LocalJob {
   #record: JobRecord
   #beginning: Beginning | undefined
   #leaderGone = false
+  #hasYielded = false
   #notedAt = -Infinity
   /** The end of a job waits for room for its output, so a later check cannot see this. */
   #endedOnFullDisk = false
@@ -223,6 +225,18 @@ export class LocalJob {
     return this.#deps.confinement.memory
   }
 
+  /** That memory without any file cache. */
+  get heldMemory(): number | undefined {
+    return this.#deps.confinement.heldMemory
+  }
+
+  /** Makes the kernel kill this job before any session, if it holds more `bytes` than it has requested. */
+  yieldAboveRequest(bytes: number): void {
+    if (bytes <= (requestedMemory(this.#record.tags) ?? Infinity)) return
+    this.#hasYielded = true
+    for (const { pid, uid } of this.processes()) if (uid === this.#record.uid) killFirst(pid)
+  }
+
   /** The processor time of the job, with that of processes that have ended; undefined if it is not measured. */
   get cpuSeconds(): number | undefined {
     return this.#deps.confinement.cpuSeconds
@@ -276,6 +290,8 @@ export class LocalJob {
         this.#become({ statusMessage })
       }
       this.#noteAlive()
+      if (!this.#hasYielded && requestedMemory(this.#record.tags) !== undefined)
+        this.yieldAboveRequest(this.heldMemory ?? 0)
       // A kill finds no process if the leader has not started the command yet.
       if (this.#record.killRequested) await this.#sweep('SIGKILL')
       await this.#sweepImage(leader)

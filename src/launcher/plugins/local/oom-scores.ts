@@ -1,4 +1,6 @@
 // Decides what the kernel kills first if memory runs out. A point of oom_score_adj counts as a thousandth of that memory.
+import { writeFileSync } from 'node:fs'
+import { succeeds } from '../../../system/fallbacks.ts'
 import { serverMemory } from '../../../system/linux/memory-shares.ts'
 import { ownOomScore } from '../../../system/linux/oom-score.ts'
 import type { Limits } from '../kit/job-record.ts'
@@ -33,6 +35,11 @@ export function oomVariable(
 ): Record<string, string> {
   if (memoryBytes === null || remaining.memoryBytes !== null) return {}
   return { ATELIER_OOM_SCORE: String(Math.min(score + idePoints(memoryBytes), WHOLE_MEMORY)) }
+}
+
+/** Gives a process and its later children the highest score. Ignores a process that has ended. */
+export function killFirst(pid: number): void {
+  succeeds(() => writeFileSync(`/proc/${pid}/oom_score_adj`, String(WHOLE_MEMORY)))
 }
 
 function idePoints(memoryBytes: number): number {

@@ -169,6 +169,11 @@ export class JobConfinement {
     return this.#deps.cgroups.memory(this.#folders)
   }
 
+  /** That memory without any file cache. */
+  get heldMemory(): number | undefined {
+    return this.#deps.cgroups.heldMemory(this.#folders)
+  }
+
   /** The processor time of the job, with that of processes that have ended; undefined if it is not measured. */
   get cpuSeconds(): number | undefined {
     return cpuSecondsIn(this.#allFolders)

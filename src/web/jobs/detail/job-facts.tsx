@@ -1,6 +1,7 @@
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
-import { useJobPrograms } from '../../api/job-queries.ts'
+import { formatCount } from '../../../system/formats/format-count.ts'
+import { useJobPrograms, useJobRecord } from '../../api/job-queries.ts'
 import type { JobView } from '../../api/job-view.ts'
 import { useMe } from '../../api/queries.ts'
 import { formatExactly, formatMoment } from '../../format/format-moment.ts'
@@ -82,6 +83,7 @@ export function JobFacts({ job }: { job: JobView }): ReactNode {
         )}
       </Fact>
       <Programs job={job} />
+      <Record job={job} />
       <Fact term="#SBATCH lines" wide>
         {job.directives === undefined ? null : <DirectiveList directives={job.directives} />}
       </Fact>
@@ -143,6 +145,30 @@ function Programs({ job }: { job: JobView }): ReactNode {
       </Fact>
     )
   })
+}
+
+function Record({ job }: { job: JobView }): ReactNode {
+  const { git, packages = [] } = useJobRecord(job).data ?? {}
+  return (
+    <>
+      <Fact term="Git commit" wide>
+        {git === undefined ? null : (
+          <>
+            <code>{git.commit}</code>
+            {git.hasChanges && ', with uncommitted changes'}
+          </>
+        )}
+      </Fact>
+      <Fact term="Packages" wide>
+        {packages.length === 0 ? null : (
+          <details className={styles['text']}>
+            <summary>{formatCount(packages.length, 'installed package')}</summary>
+            {packages.map(({ name, version }) => `${name} ${version}`).join(', ')}
+          </details>
+        )}
+      </Fact>
+    </>
+  )
 }
 
 function whereOf({ cluster, host, node }: JobView): string {

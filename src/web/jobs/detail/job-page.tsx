@@ -24,6 +24,7 @@ import { isStopping, describeJobState } from '../job-words.ts'
 import { KindIcon } from '../kind-icon.tsx'
 import { JobButtons } from './job-buttons.tsx'
 import { JobFacts, JobSummary } from './job-facts.tsx'
+import { JobLinks } from './job-links.tsx'
 import { JobTasks } from './job-tasks.tsx'
 import styles from './job.module.css'
 import { nothingWords, removedWords } from './nothing-words.ts'
@@ -66,6 +67,7 @@ function JobDeps({ job }: { job: JobView }): ReactNode {
   return (
     <Stack gap="lg">
       {reason !== null && <Text>{reason}</Text>}
+      <JobLinks job={job} />
       <JobWarnings warnings={job.warnings} />
       <TimeLimit work={job} now={now} />
       <MaintenanceNote work={job} now={now} />

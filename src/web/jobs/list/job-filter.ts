@@ -89,6 +89,7 @@ export function listQueries(
       schedule,
       user,
       from: days === null ? null : new Date(now - days * 86_400_000).toISOString(),
+      onePerSweep: 'true',
       limit: String(PAGE),
     })
   }

@@ -1,5 +1,5 @@
 import { Button, Group, Text, Paper, Stack, Title } from '@mantine/core'
-import { useDeferredValue, useRef, type ReactNode } from 'react'
+import { useDeferredValue, useMemo, useRef, type ReactNode } from 'react'
 import type { JobView } from '../../api/job-view.ts'
 import { useMe } from '../../api/queries.ts'
 import { RequestKeys } from '../../api/request-keys.ts'
@@ -38,11 +38,15 @@ export function JobList({
   const filter = useDeferredValue(wanted)
   const list = useJobList(filter)
   const jobs = list.jobs ?? []
-  const selection = useSelection(jobs)
+  const singleJobs = useMemo(
+    () => list.jobs?.filter(({ sweep }) => sweep === undefined) ?? [],
+    [list.jobs],
+  )
+  const selection = useSelection(singleJobs)
   const bulk = useJobBulk()
   const me = useMe().data
   const choices = useJobChoices().data
-  const announcement = useAnnouncedChanges(list.jobs, changedJobs)
+  const announcement = useAnnouncedChanges(singleJobs, changedJobs)
   const search = useRef<HTMLInputElement>(null)
   useShortcuts({ '/': () => search.current?.focus() })
   const isEmpty = list.jobs !== undefined && jobs.length === 0
@@ -86,7 +90,7 @@ export function JobList({
       {list.jobs !== undefined && (
         <SelectionBar
           bulk={bulk}
-          shown={jobs.length}
+          shown={singleJobs.length}
           count={countOf(list)}
           selected={selection.selected}
           onSelectAll={selection.all}

@@ -3,6 +3,7 @@ import type { JobView } from '../../api/job-view.ts'
 import rows from '../../list/rows.module.css'
 import { useNow } from '../../live/use-now.ts'
 import { useSettings } from '../../settings/use-settings.ts'
+import { SweepRow } from '../sweep/sweep-row.tsx'
 import { JobRow } from './job-row.tsx'
 import { CardTable } from '../../shell/card-table.tsx'
 import { SELECT_HEAD } from '../../list/column-head.tsx'
@@ -32,16 +33,27 @@ export function JobTable({
       className={rows['table']}
       data-density={density}
     >
-      {jobs.map((job) => (
-        <Row
-          key={job.id}
-          job={job}
-          now={now}
-          withUser={withUser}
-          selected={selected?.has(job.id)}
-          onSelect={onSelect}
-        />
-      ))}
+      {jobs.map((job) =>
+        job.sweep?.counts ? (
+          <SweepRow
+            key={job.sweep.id}
+            job={job}
+            sweep={{ ...job.sweep, counts: job.sweep.counts }}
+            now={now}
+            withUser={withUser}
+            hasSelection={onSelect !== undefined}
+          />
+        ) : (
+          <Row
+            key={job.id}
+            job={job}
+            now={now}
+            withUser={withUser}
+            selected={selected?.has(job.id)}
+            onSelect={onSelect}
+          />
+        ),
+      )}
     </CardTable>
   )
 }

@@ -58,14 +58,17 @@ export function useUnfinishedCount(): string | null {
   return `${count.length}${hasNextPage ? '+' : ''}`
 }
 
-// For a moment, a job that has just ended may be in both lists, or still in the list of running ones.
+// For a moment, a job that has just ended may be in both lists, or still in the list of running ones. A sweep is
+// in both until it ends.
 function runningFirst(
   pages: readonly { readonly items: readonly JobView[] }[],
 ): readonly JobView[] {
   const byId = new Map<string, JobView>()
   for (const job of pages.flatMap(({ items }) => items)) {
-    const known = byId.get(job.id)
-    if (known === undefined || known.version <= job.version) byId.set(job.id, job)
+    const id = job.sweep?.id ?? job.id
+    const known = byId.get(id)
+    if (known === undefined || (job.sweep === undefined && known.version <= job.version))
+      byId.set(id, job)
   }
   return [...byId.values()].toSorted(
     (a, b) =>

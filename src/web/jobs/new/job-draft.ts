@@ -3,6 +3,7 @@ import type { JobKind, Notify } from '../../../jobs/workbench-job.ts'
 import { kindOfFile } from '../../../jobs/requests/file-kinds.ts'
 import { fullPath, pathProblem } from '../../files/home-paths.ts'
 import { RESOURCE_FIELDS, type RequestedResources } from '../../resources/resource-draft.ts'
+import { readSweep } from './sweep-draft.ts'
 import { argumentsText, parseArguments } from './arguments.ts'
 import type { WebhookFormat } from '../../../deliveries/webhooks/chat-message.ts'
 import {
@@ -43,10 +44,17 @@ export interface JobDraft {
   readonly resultsFolder: string
   readonly html: NonNullable<ResultsEdit['html']> | null
   readonly keep: number | null
+  readonly retries: number
+  /** The lists of a sweep, one on each line. */
+  readonly sweep: string
+  /** The ids of the jobs and sweeps that must succeed first. */
+  readonly after: readonly string[]
 }
 
 /** The request of an existing job or schedule, to fill the form with. */
-export type KnownRequest = ScheduleJson['request']
+export type KnownRequest = ScheduleJson['request'] & {
+  readonly after?: readonly string[] | undefined
+}
 
 export interface JobBody extends RequestedResources {
   readonly script?: string
@@ -62,6 +70,7 @@ export interface JobBody extends RequestedResources {
   readonly webhook?: string
   readonly notify?: Notify
   readonly results?: ResultsEdit | undefined
+  readonly retries?: number
 }
 
 /** The fields of the form that can show a problem. */
@@ -80,6 +89,8 @@ export const JOB_FIELDS = [
   'webhook',
   'notify',
   'results',
+  'sweep',
+  'after',
 ] as const
 
 export type JobField = (typeof JOB_FIELDS)[number]
@@ -102,6 +113,9 @@ export const EMPTY_DRAFT: JobDraft = {
   resultsFolder: '',
   html: null,
   keep: null,
+  retries: 0,
+  sweep: '',
+  after: [],
 }
 
 /** Fills a form from an existing job. The API never returns environment values, so they are empty. */
@@ -127,6 +141,9 @@ export function draftLike(known: KnownRequest): JobDraft {
     resultsFolder: known.results?.folder ?? '',
     html: known.results?.html ?? (sendsNotebook(known) ? 'none' : null),
     keep: known.results?.keep ?? null,
+    retries: known.retries ?? 0,
+    sweep: '',
+    after: known.after ?? [],
   }
 }
 
@@ -174,6 +191,8 @@ export function findProblems(draft: JobDraft): Partial<Record<JobField, string>>
   if (webhook.trim() !== '' && !/^https?:\/\/[^\s/]/i.test(webhook.trim())) {
     problems.webhook = 'Enter a URL that starts with https:// or http://.'
   }
+  const { problem: wrongSweep } = readSweep(draft.sweep)
+  if (wrongSweep !== undefined) problems.sweep = wrongSweep
   return problems
 }
 
@@ -204,6 +223,7 @@ export function toBody(
       python: chosen.python ?? '',
       r: chosen.r ?? '',
     }),
+    ...(draft.retries > 0 && { retries: draft.retries }),
     ...notifyField(notifyOf(draft)),
     ...(results.html === 'none' ? { results } : resultsField(results)),
     ...chosen.resources,
@@ -240,7 +260,7 @@ export type JobChanges = Omit<
  */
 export function toChanges(
   draft: JobDraft,
-  known: Pick<KnownRequest, 'environmentNames' | 'kernel' | 'notify' | 'results'>,
+  known: Pick<KnownRequest, 'environmentNames' | 'kernel' | 'notify' | 'results' | 'retries'>,
   chosen: Parameters<typeof toBody>[1],
 ): JobChanges {
   const { environment = {}, name: _, ...body } = toBody(draft, chosen)
@@ -260,6 +280,7 @@ export function toChanges(
     options: null,
     ...(known.kernel !== undefined && { kernel: null }),
     webhook: null,
+    ...(known.retries !== undefined && { retries: 0 }),
     ...body,
     ...(known.notify && { notify: notifyOf(draft) }),
     ...((known.results ?? known.notify?.documentTo) && { results: resultsOf(draft) }),

@@ -13,6 +13,10 @@ import { kindOf, type JobDraft } from './job-draft.ts'
 import { ResourceFields } from '../../resources/resource-fields.tsx'
 import { VersionChoice } from '../../new-session/version-choice.tsx'
 import { KernelField } from './kernel-field.tsx'
+import { useHome } from '../../api/queries.ts'
+import { fullPath } from '../../files/home-paths.ts'
+import { GroupFields } from './group-fields.tsx'
+import { MemorySuggestion } from './memory-suggestion.tsx'
 import { MoreFields } from './more-fields.tsx'
 import styles from './new-job.module.css'
 import type { JobForm } from './use-job-form.ts'
@@ -38,6 +42,7 @@ export function JobFields({
   unknownValues: string
 }): ReactNode {
   const { draft, change, problems } = form
+  const home = useHome()
   const missing = draft.environment.filter(({ name, value }) => name !== '' && value === '')
   const [opened, setOpened] = useState(
     () =>
@@ -67,6 +72,9 @@ export function JobFields({
       <KernelField form={form} />
       <JobWarnings warnings={form.programs.warnings} />
       <ResourceFields choice={form.resources} problems={problems} />
+      {draft.what === 'file' && (
+        <MemorySuggestion script={fullPath(draft.script, home).trim()} resources={form.resources} />
+      )}
       <ScriptDirectives preview={form.directives} />
       <FallbackField form={form} />
       <details
@@ -93,6 +101,7 @@ export function JobFields({
           <NotifyFields error={problems.notify} draft={draft} onChange={change} />
         </div>
       </details>
+      <GroupFields form={form} isSchedule={isSchedule} />
     </Stack>
   )
 }

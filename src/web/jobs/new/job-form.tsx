@@ -3,12 +3,15 @@ import { IconInfoCircle } from '@tabler/icons-react'
 import { useMutation, useQueryClient, type UseMutationResult } from '@tanstack/react-query'
 import { useEffect, useRef, useState, type FormEvent, type ReactNode } from 'react'
 import { useLocation } from 'wouter'
+import type { SweepJson } from '../../../api/jobs/sweep-json.ts'
+import type { SweepTable } from '../../../jobs/groups/sweep-values.ts'
 import type { JobView } from '../../api/job-view.ts'
 import { useServices } from '../../api/services.tsx'
 import { usePostOnce } from '../../api/use-read.ts'
-import { toCron, USUAL_CHOICE } from '../../schedules/cron-choice.ts'
-import { ownTimeZone, readCron } from '../../schedules/cron-reading.ts'
-import { TimingFields, type TimingDraft } from '../../schedules/timing-fields.tsx'
+import { USUAL_CHOICE } from '../../schedules/cron-choice.ts'
+import { ownTimeZone } from '../../schedules/cron-reading.ts'
+import { type TimingDraft, toRules } from '../../schedules/timing-draft.ts'
+import { TimingFields } from '../../schedules/timing-fields.tsx'
 import { useCreateSchedule } from '../../schedules/use-schedules.ts'
 import { DialogButtons } from '../../shell/buttons.tsx'
 import { Hint } from '../../shell/texts.ts'
@@ -23,11 +26,12 @@ import { JobFields } from './job-fields.tsx'
 import { jobsLeft, type JobsLeft } from './jobs-left.ts'
 import styles from './new-job.module.css'
 import { problemsByField } from './problems-by-field.ts'
+import { readSweep } from './sweep-draft.ts'
 import { useJobChoices } from './use-job-choices.ts'
 import { type JobPrograms, useJobForm } from './use-job-form.ts'
 import { Problem } from '../../shell/load-problem.tsx'
 
-const FIELDS = [...JOB_FIELDS, 'cron', 'timeZone'] as const
+const FIELDS = [...JOB_FIELDS, 'cron', 'follows', 'timeZone'] as const
 
 export function JobForm({
   like,
@@ -49,6 +53,7 @@ export function JobForm({
   const [scheduled, setScheduled] = useState(scheduledFirst)
   const [timing, setTiming] = useState<TimingDraft>(() => ({
     choice: USUAL_CHOICE,
+    follows: null,
     timeZone: ownTimeZone(),
     missed: 'skip',
     overlap: 'skip',
@@ -79,14 +84,15 @@ export function JobForm({
     if (!form.attempt()) return
     const body = form.body()
     if (!scheduled) {
-      if (left?.isReached !== true) submit.mutate(body)
+      const { after, sweep } = form.draft
+      const request = { ...body, ...(after.length > 0 && { after }) }
+      if (left?.isReached !== true) submit.mutate({ request, table: readSweep(sweep).table })
       return
     }
-    const { choice, ...rules } = timing
-    const cron = toCron(choice)
-    if (readCron(cron, timing.timeZone, Date.now()).problem !== null) return
+    const rules = toRules(timing)
+    if (rules === undefined) return
     const name = body.name ?? baseName(body.script ?? body.command ?? '')
-    create.mutate({ name, cron, ...rules, enabled: true, request: body })
+    create.mutate({ name, ...rules, enabled: true, request: body })
   }
 
   const timingFields = (
@@ -113,6 +119,7 @@ export function JobForm({
               label="Run on a schedule"
               description="Run the job repeatedly instead of once now."
               checked={scheduled}
+              disabled={form.draft.sweep.trim() !== '' || form.draft.after.length > 0}
               onChange={(event) => setScheduled(event.currentTarget.checked)}
             />
             {scheduled && <Stack mt="md">{timingFields}</Stack>}
@@ -159,20 +166,28 @@ function JobsNotice({ left: { isReached, waits, text } }: { left: JobsLeft }): R
   )
 }
 
-/** Submits a job and opens its page. The caller reports a failure. */
-function useSubmitJob(): UseMutationResult<JobView, Error, JobBody> {
+interface Submission {
+  readonly request: JobBody
+  /** The values of a sweep. */
+  readonly table: SweepTable | undefined
+}
+
+/** Submits a job or a sweep, and opens its page. The caller reports a failure. */
+function useSubmitJob(): UseMutationResult<JobView | SweepJson, Error, Submission> {
   const { jobs } = useServices()
   const queries = useQueryClient()
   const [, navigate] = useLocation()
-  const post = usePostOnce<JobView>()
+  const post = usePostOnce<JobView | SweepJson>()
   return useMutation({
     // The request may contain secrets, so it is not kept.
     gcTime: 0,
-    mutationFn: (body: JobBody) => post('/jobs', body),
-    onSuccess: async (job) => {
+    mutationFn: ({ request, table }: Submission) =>
+      table ? post('/sweeps', { request, ...table }) : post('/jobs', request),
+    onSuccess: async (work) => {
       void queries.invalidateQueries({ queryKey: ['job-choices'] })
-      await jobs.apply(job)
-      navigate(`/jobs/${job.id}`)
+      if ('counts' in work) return navigate(`/sweeps/${work.id}`)
+      await jobs.apply(work)
+      navigate(`/jobs/${work.id}`)
     },
   })
 }

@@ -8,11 +8,13 @@ import type { JobExtras } from '../../../api/jobs/job-json.ts'
 import { jobLineRoutes } from '../../../api/jobs/job-lines.ts'
 import { jobOutputEventRoutes } from '../../../api/jobs/job-output-events.ts'
 import { jobProgramRoutes } from '../../../api/jobs/job-programs.ts'
+import { jobRecordRoutes } from '../../../api/jobs/job-record.ts'
 import { jobTaskRoutes } from '../../../api/jobs/job-tasks.ts'
 import { jobTextRoutes } from '../../../api/jobs/job-text.ts'
 import { jobUsageRoutes } from '../../../api/jobs/job-usage.ts'
 import { jobRoutes } from '../../../api/jobs/jobs.ts'
 import { jobFor } from '../../../api/jobs/others-jobs.ts'
+import { sweepRoutes } from '../../../api/jobs/sweeps.ts'
 import type { ClusterOutlook } from '../../../api/sessions/cluster-outlook.ts'
 import type { IsRevoked } from '../../../auth/api-token.ts'
 import { JobTokens } from '../../../auth/job-tokens.ts'
@@ -28,6 +30,9 @@ import { CommandResolver } from '../../../jobs/command/command-resolver.ts'
 import { expectedPrograms } from '../../../jobs/requests/expected-programs.ts'
 import { requireRunnable } from '../../../jobs/requests/require-runnable.ts'
 import { type JobAccess, withVariables } from '../../../jobs/command/job-command.ts'
+import { Sweeps } from '../../../jobs/groups/sweeps.ts'
+import { findQueuePlace } from '../../../jobs/queue/queue-place.ts'
+import { BusyJobs } from '../../../jobs/reconcile/busy-jobs.ts'
 import { JobOrphans } from '../../../jobs/take-back/job-orphans.ts'
 import { keptDays } from '../../../jobs/job-retention.ts'
 import { JobRuns } from '../../../jobs/reconcile/job-runs.ts'
@@ -61,6 +66,7 @@ import type { Task } from '../../../system/task.ts'
 import type { OpenedNode } from '../../joined-cluster.ts'
 import type { NodeControls } from '../../subject.ts'
 import { homeOf, type HomesSubject } from '../files/homes.ts'
+import { wireJobQueue } from './job-queue.ts'
 import type { LimitsSubject } from './limits.ts'
 import type { PlacementSubject } from './placement.ts'
 import type { WorkSubject } from './work.ts'
@@ -103,6 +109,7 @@ export function wireJobs(opened: OpenedNode, deps: JobsDeps) {
     jobExtras,
     jobTokens,
     outputs,
+    requireGroups: services.queue.requireGroups,
     routes: (api: Api) => addRoutes(api, opened, deps, services),
     tasks: jobTasks(opened, deps, services),
   }
@@ -114,6 +121,14 @@ function jobServices(opened: OpenedNode, deps: JobsDeps) {
   const { jobStore: store, runningJobs, gate } = deps.work
   const { jobPlacement, maintenance } = deps.placement
   const { userLimits, profiles, grants } = deps.limits
+  const queue = wireJobQueue(opened, {
+    work: deps.work,
+    placement: deps.placement,
+    limits: deps.limits,
+    images: deps.images,
+    externalClusters,
+    usage,
+  })
   const directory = dataPaths(live.config).jobOutput
   const filesOf = (id: string) => outputFiles(directory, id)
   const outputLimit = () => live.config.jobs.output_limit_mib * MIB
@@ -155,6 +170,7 @@ function jobServices(opened: OpenedNode, deps: JobsDeps) {
     closedCluster: externalClusters.closed,
     // Keep a little more than the limit, so that readers can detect that the output exceeds it.
     keptOutput: () => outputLimit() + MIB,
+    requestOf: (job) => queue.load.requestOf(job),
   })
   const workbenchJobs = new Jobs({
     store,
@@ -180,7 +196,18 @@ function jobServices(opened: OpenedNode, deps: JobsDeps) {
       clusters: live.config.launcher.clusters,
     }),
     requireRunnable: (user, request) => requireRunnable(environments, user, request),
+    predecessors: queue.predecessors,
+    requireServer: queue.requireServer,
+    requireGroups: queue.requireGroups,
     reconcile: () => hint('reconcile-jobs'),
+  })
+  const sweeps = new Sweeps({
+    groups: queue.groups,
+    store,
+    jobs: workbenchJobs,
+    unfinished: runningJobs,
+    placement: jobPlacement,
+    commands,
   })
   const jobExtras: JobExtras = {
     usage: (job) => {
@@ -188,11 +215,14 @@ function jobServices(opened: OpenedNode, deps: JobsDeps) {
       return { cpuPercent: used?.cpuPercent ?? null, memoryBytes: used?.residentBytes ?? null }
     },
     isReachable: (job) => job.node === node || peers.get(job.node)?.failed === false,
+    placeOf: (job) => findQueuePlace(runningJobs, job),
     maintenance,
     outlook: deps.outlook,
   }
   return {
     workbenchJobs,
+    sweeps,
+    queue,
     jobExtras,
     jobTokens,
     environments,
@@ -216,7 +246,7 @@ function addRoutes(
   const { jobStore: store, runningJobs } = deps.work
   const { userLimits, profiles } = deps.limits
   const { gpuPool } = deps.placement
-  const { workbenchJobs, jobExtras, filesOf, texts, commands, outputs } = services
+  const { workbenchJobs, sweeps, jobExtras, filesOf, texts, commands, outputs } = services
   const output: JobOutputAccess = {
     jobFor: (asking, id) => jobFor(workbenchJobs, asking, id),
     jobFiles: filesOf,
@@ -228,15 +258,15 @@ function addRoutes(
     },
     stopping,
   }
-  jobRoutes(api, {
-    workbenchJobs,
-    jobExtras,
-    launcher,
-    userLimits,
-    profiles,
-    externalClusters,
-    gpuPool,
-    images: deps.images,
+  const choices = { launcher, userLimits, profiles, externalClusters, gpuPool, images: deps.images }
+  jobRoutes(api, { ...choices, workbenchJobs, sweeps, jobExtras })
+  sweepRoutes(api, { ...choices, sweeps, firstInLine: (id) => runningJobs.lineOf(id)?.[0] })
+  jobRecordRoutes(api, {
+    store,
+    sweeps,
+    homeOf,
+    fileServers: homes.fileServers,
+    jobFor: output.jobFor,
   })
   jobLineRoutes(api, output)
   jobDownloadRoutes(api, output)
@@ -250,29 +280,19 @@ function addRoutes(
   })
   jobTextRoutes(api, { workbenchJobs, jobTexts: texts })
   jobTaskRoutes(api, { workbenchJobs, stopTask: (id, task) => launcher.stopTask(id, task) })
-  jobChoiceRoutes(api, {
-    jobCommands: commands,
-    runningJobs,
-    launcher,
-    userLimits,
-    profiles,
-    externalClusters,
-    gpuPool,
-    images: deps.images,
-  })
+  jobChoiceRoutes(api, { ...choices, jobCommands: commands, runningJobs })
   jobDirectiveRoutes(api, { workbenchJobs })
 }
 
 function jobTasks(
   { live, node, database, joined, log }: OpenedNode,
   deps: JobsDeps,
-  { runs, outputs, watch, directories }: JobServices,
+  { runs, outputs, watch, directories, queue }: JobServices,
 ): Task[] {
   const { membership, nodes } = joined
   const { externalClusters, reconcilers, hint } = deps
   const { jobStore: store, runningJobs: unfinished, gate, checks, sessionReader } = deps.work
-  const { jobPlacement: placement, gpuPool, maintenance } = deps.placement
-  const { userLimits } = deps.limits
+  const { jobPlacement: placement, maintenance } = deps.placement
   const stopTimeout = () => live.config.sessions.stop_timeout_seconds * 1000
   const orphans = new JobOrphans({
     store,
@@ -302,20 +322,10 @@ function jobTasks(
     }),
     log,
   })
+  const busy = new BusyJobs({ unfinished, log, again: () => hint('reconcile-jobs') })
+  const starter = queue.starter(steps, busy)
   return [
-    new ReconcileJobs({
-      node,
-      store,
-      unfinished,
-      runs,
-      steps,
-      orphans,
-      gate,
-      gpus: gpuPool,
-      limitsOf: (user) => userLimits.of(user),
-      log,
-      again: () => hint('reconcile-jobs'),
-    }),
+    new ReconcileJobs({ node, store, unfinished, runs, steps, busy, starter, orphans, log }),
     new TakeBackJobs({ node, checks, runs, orphans, reader: sessionReader, reconcilers }),
     new RescueJobs({ store, gate, unfinished, externalClusters, nodes, placement, log }),
     new RemoveOutputs({
@@ -340,8 +350,8 @@ function actOnChanges(
   })
   runningJobs.on('changed', (job, before) => {
     if (isFinalJob(job.state)) jobTokens.ended(job.id)
-    const mayLetStart = isFinalJob(job.state) && runningJobs.waiting(job.user) > 0
-    if (job.node === node || mayLetStart) hint('reconcile-jobs')
+    const mayLetStart = job.lacks === 'room' || (isFinalJob(job.state) && runningJobs.hasWaiting)
+    if (job.node === node || before?.node === node || mayLetStart) hint('reconcile-jobs')
     // Another node has taken the job over and stores its output.
     if (job.node !== node && before?.node === node) void outputs.ended(job.id)
     if (job.node !== node) return

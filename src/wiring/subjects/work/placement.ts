@@ -2,7 +2,7 @@ import type { Member } from '../../../../cluster/index.ts'
 import { clustersOfType, defaultCluster } from '../../../config/launcher-clusters.ts'
 import { WriteWatch } from '../../../database/write-watch.ts'
 import { AtelierError } from '../../../errors.ts'
-import { gpuWork, heldJob } from '../../../jobs/held-job.ts'
+import { foremostJobs, gpuWork, heldJob } from '../../../jobs/held-job.ts'
 import type { SiteImages } from '../../../images/site-images.ts'
 import type { ExternalClusters } from '../../../launcher/external-clusters.ts'
 import type { LauncherClient } from '../../../launcher/service/client.ts'
@@ -64,7 +64,8 @@ export function wirePlacement(
   }
   // Work on external clusters uses none of a node's resources.
   const sessions = () => sessionCache.all().filter(({ cluster }) => cluster === null)
-  const jobs = () => runningJobs.all().filter(({ cluster }) => !externalClusters.isShared(cluster))
+  const jobs = () =>
+    foremostJobs(runningJobs).filter(({ cluster }) => !externalClusters.isShared(cluster))
   const isReady = (member: Member) => isPeerReady(member, node, peerClient)
   // The API answers from what these readers keep in memory.
   const catchUp = () => Promise.all([work.sessionReader.readAll(), work.jobReader.readAll()])

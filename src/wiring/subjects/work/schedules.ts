@@ -30,6 +30,7 @@ interface SchedulesDeps {
   readonly versions: Versions
   readonly workbenchJobs: Jobs
   readonly jobExtras: JobExtras
+  readonly requireGroups: () => void
   readonly launcher: LauncherClient
   readonly images: SiteImages
   readonly externalClusters: ExternalClusters
@@ -63,6 +64,7 @@ export function wireSchedules({ live, database, log }: OpenedNode, deps: Schedul
     limits: userLimits,
     keepEnvironment: environmentRecorder({ runAs, ides, versions }),
     minInterval: () => live.config.jobs.shortest_interval_seconds,
+    requireGroups: deps.requireGroups,
   })
   return {
     schedules,

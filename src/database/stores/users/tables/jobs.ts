@@ -33,7 +33,7 @@ export const JOBS: PersonalTable = {
        set user_name = $2, idempotency_key = null, idempotency_fingerprint = null, version = version + 1,
          name = 'Erased', script = null, command = null, args = '[]', environment = '{}', working_directory = null,
          python = null, r = null, kept_environment = null, batch = null, tasks = null, text_digest = null, webhook = null,
-         kernel = null, notify = null, results = null, warnings = null, reason = null, schedule = null, session = null,
+         kernel = null, sweep_row = jsonb_set(sweep_row, '{values}', '[]'), notify = null, results = null, warnings = null, reason = null, schedule = null, session = null,
          options = case when options ? 'gpus' then jsonb_build_object('gpus', options -> 'gpus') end
        where user_name = $1 and state in ('Finished', 'Failed', 'Killed', 'Canceled')`,
       [name, pseudonym],
