@@ -13,6 +13,13 @@ export interface Defect {
   readonly finding: RegExp
 }
 
+export const EARLY_STEPS: Defect = {
+  text: 'a step does not wait for its predecessors',
+  correct: /async findObstacle\(.*\{$/m,
+  wrong: '$& return;',
+  finding: /before its sweep had succeeded/,
+}
+
 /** For each rule, a defect that it must find, and the faults that bring it to light. */
 export const DEFECTS: Readonly<Record<RuleName, Defect & { readonly storm: Storm }>> = {
   sessions: {
@@ -43,6 +50,7 @@ export const DEFECTS: Readonly<Record<RuleName, Defect & { readonly storm: Storm
     storm: onAllServers('kill-launcher'),
     finding: /a repetition/,
   },
+  pipelines: { ...EARLY_STEPS, storm: onAllServers('kill-launcher') },
   changes: {
     text: 'a node acknowledges a new name without storing it',
     correct: /(\("VERSION_CONFLICT"\);\s*\}\s*return) \{ name.*/,

@@ -119,6 +119,13 @@ interface Events extends LabEvents {
   'job-began': { readonly pid: number; readonly server: string; readonly mark: string }
   /** The process of a job has printed its last line. */
   'job-done': { readonly pid: number }
+  /** A report of site/pipeline.sh. */
+  pipeline: {
+    readonly job: string
+    readonly pipeline: string
+    readonly row: string
+    readonly says: string
+  }
   /** The process of an IDE or a job is gone. */
   exit: { readonly pid: number }
   /** All faults have ended, and all processes have started. */

@@ -87,6 +87,7 @@ async function windDown({ site, recorder, users }: CalmDeps): Promise<void> {
         return isKnown && sessions.all.length === 0
       })
       await untilOrLate(recorder, () => jobs.readJobs('open'))
+      await untilOrLate(recorder, () => jobs.havePipelinesSettled())
       await jobs.readJobs('all')
     }),
   )

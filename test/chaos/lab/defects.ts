@@ -1,4 +1,4 @@
-import type { Defect } from '../defects.ts'
+import { type Defect, EARLY_STEPS } from '../defects.ts'
 import type { LAB_RULES } from './rules/rules.ts'
 
 /** For each rule of the lab, a defect that it must find. They do not hide each other, so one run can have all. */
@@ -21,6 +21,7 @@ export const LAB_DEFECTS: Readonly<Record<keyof typeof LAB_RULES, Defect>> = {
     wrong: '$1.trim()]',
     finding: /ran with the secret/,
   },
+  pipelines: EARLY_STEPS,
   service: {
     text: "a kernel can change the mode of its session's folder, which breaks SSH",
     correct: /FOR_A_GROUP = \d+/,

@@ -5,6 +5,7 @@ import { checkAnswers } from './answers.ts'
 import { checkChanges } from './changes.ts'
 import type { Finding } from './facts.ts'
 import { checkJobs } from './jobs.ts'
+import { checkPipelines } from './pipelines.ts'
 import { checkSessions } from './sessions.ts'
 import { checkStarts } from './starts.ts'
 
@@ -14,6 +15,7 @@ export const RULES = {
   starts: checkStarts,
   answers: checkAnswers,
   jobs: checkJobs,
+  pipelines: checkPipelines,
   changes: checkChanges,
   agreement: checkAgreement,
 } as const

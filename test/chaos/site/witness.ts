@@ -1,4 +1,4 @@
-import { chmodSync, openSync, readFileSync, writeFileSync } from 'node:fs'
+import { chmodSync, copyFileSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 import { loadavg } from 'node:os'
 import type { Recorder } from '../history.ts'
 import { isAlive, waitedFor } from './processes.ts'
@@ -8,6 +8,8 @@ const LOOK_MS = 100
 /** Records what IDEs and jobs report about themselves in a file, and when their processes exit. */
 export class Witness {
   readonly file: string
+  /** A copy of pipeline.sh that all accounts can read. */
+  readonly pipelineScript: string
   readonly #recorder: Recorder
   readonly #running = new Set<number>()
   #descriptor = -1
@@ -15,12 +17,14 @@ export class Witness {
 
   constructor(file: string, recorder: Recorder) {
     this.file = file
+    this.pipelineScript = `${file}-pipeline.sh`
     this.#recorder = recorder
   }
 
   start(): void {
     writeFileSync(this.file, '')
     chmodSync(this.file, 0o666)
+    copyFileSync(new URL('pipeline.sh', import.meta.url), this.pipelineScript)
     this.#descriptor = openSync(this.file, 'r')
     setInterval(() => this.look(), LOOK_MS)
   }
@@ -41,6 +45,12 @@ export class Witness {
   #record(line: string): void {
     const [type, time, id, directory = '', name = '', run = ''] = line.split(' ')
     const at = Number(time) - this.#recorder.origin
+    if (type === 'pipeline')
+      return this.#recorder.add(
+        type,
+        { job: id ?? '', pipeline: directory, row: name, says: run },
+        at,
+      )
     const pid = Number(id)
     if (type === 'job-done') return this.#recorder.add(type, { pid }, at)
     const server = /\/(node-\d)\//.exec(directory)?.[1] ?? ''

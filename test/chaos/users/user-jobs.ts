@@ -2,14 +2,15 @@ import { join } from 'node:path'
 import { isFinalJob } from '../../../src/jobs/workbench-job.ts'
 import type { SeenRun } from '../history.ts'
 import type { Random } from '../random.ts'
+import type { Witness } from '../site/witness.ts'
 import { type Client, seenJob } from './client.ts'
+import { submitPipeline } from './pipeline.ts'
 
 interface UserJobsDeps {
   readonly client: Client
   readonly random: Random
   readonly home: string
-  /** The file to which jobs report. */
-  readonly witness: string
+  readonly witness: Witness
 }
 
 /** What a simulated user does with jobs. */
@@ -19,6 +20,8 @@ export class UserJobs {
   readonly #ids = new Map<string, string>()
   /** The marks of the jobs whose end the user has not read yet. */
   readonly #open = new Set<string>()
+  /** The ids of the steps of pipelines. */
+  readonly #steps: string[] = []
   #count = 0
   /** A submission without a clear answer. The user repeats it with the same key. */
   #unanswered: { readonly mark: string; readonly lines: number } | undefined
@@ -31,6 +34,7 @@ export class UserJobs {
   async act(): Promise<void> {
     const { client, random } = this.#deps
     if (this.#unanswered !== undefined || random.chance(15)) return this.#submit()
+    if (random.chance(2)) return this.#submitPipeline()
     if (this.#open.size === 0 || random.chance(50)) return
     const mark = random.pick([...this.#open])
     if (random.chance(95)) return void (await this.#read(mark))
@@ -47,6 +51,34 @@ export class UserJobs {
     return isOver
   }
 
+  /** Returns true if no pipeline can continue. A step stays behind a sweep that a fault has ended. */
+  async havePipelinesSettled(): Promise<boolean> {
+    const steps = await Promise.all(
+      this.#steps.map((id) => this.#deps.client.request<SeenRun>('GET', `/api/v1/jobs/${id}`)),
+    )
+    const isBlocked = ({ reason }: SeenRun) =>
+      /did not succeed|is lost|left the history/.test(reason ?? '')
+    return steps.every(
+      ({ status, body }) =>
+        status === 404 || (status === 200 && (isFinalJob(body.state) || isBlocked(body))),
+    )
+  }
+
+  async #submitPipeline(): Promise<void> {
+    const { client, witness } = this.#deps
+    const name = `pipeline-${client.user}-${++this.#count}`
+    const post = async (path: string, body: object) => {
+      const headers = { 'idempotency-key': `${name}-${path.slice(1)}` }
+      const response = await client.request<{ id: string }>('POST', `/api/v1${path}`, {
+        body,
+        headers,
+      })
+      return response.status === 201 ? response.body.id : undefined
+    }
+    const step = await submitPipeline(post, witness, name)
+    if (step !== undefined) this.#steps.push(step)
+  }
+
   async #submit(): Promise<void> {
     const { client, random, home, witness } = this.#deps
     const { mark, lines } = (this.#unanswered ??= {
@@ -58,7 +90,11 @@ export class UserJobs {
       'POST',
       '/jobs',
       {
-        body: { name: mark, script: join(home, 'job.sh'), args: [witness, mark, String(lines)] },
+        body: {
+          name: mark,
+          script: join(home, 'job.sh'),
+          args: [witness.file, mark, String(lines)],
+        },
         headers: { 'idempotency-key': mark },
       },
     )

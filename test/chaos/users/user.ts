@@ -35,7 +35,7 @@ export class User {
       client,
       random: new Random(seed, `jobs of ${user}`),
       home: site.homes.get(user)?.path ?? '',
-      witness: site.witness.file,
+      witness: site.witness,
     })
   }
 

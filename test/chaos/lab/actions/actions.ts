@@ -16,6 +16,7 @@ import { reload } from './reload.ts'
 import { removeFolder } from './remove-folder.ts'
 import { renamePerson } from './rename-person.ts'
 import { runCell } from './run-cell.ts'
+import { runPipeline } from './run-pipeline.ts'
 import { stopAgain } from './stop-again.ts'
 import { stopSession } from './stop-session.ts'
 import { submitJob } from './submit-job.ts'
@@ -38,6 +39,7 @@ export const OF_PEOPLE = {
   openBin,
   removeFolder,
   runCell,
+  runPipeline,
   stopAgain,
   stopSession,
   submitJob,

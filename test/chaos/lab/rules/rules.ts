@@ -1,3 +1,4 @@
+import { checkPipelines } from '../../rules/pipelines.ts'
 import { checkAccess } from './access.ts'
 import { checkLeftovers } from './leftovers.ts'
 import { checkResults } from './results.ts'
@@ -11,6 +12,7 @@ export const LAB_RULES = {
   work: checkWork,
   state: checkState,
   results: checkResults,
+  pipelines: checkPipelines,
   service: checkService,
   access: checkAccess,
   secrets: checkSecrets,
