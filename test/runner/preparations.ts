@@ -76,6 +76,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   [/^notebooks\/python-versions\./, 'test/long/notebooks/install-pythons.sh'],
   [/^notebooks\/pixi\./, 'test/fixtures/conda.sh', join(TEST_CACHE, 'pixi'), 'pixi=0.69'],
   [/^notebooks\/project-tools\./, 'test/long/notebooks/install-project-tools.sh'],
+  [/^notebooks\/sweeps\./, 'test/long/notebooks/install-snakemake.sh'],
   [
     /^proxy\//,
     'test/fixtures/conda.sh',
