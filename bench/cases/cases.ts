@@ -12,6 +12,7 @@ import { jobStartCase } from './job-start-case.ts'
 import { jobsHistoryCase } from './jobs-history-case.ts'
 import { jobsAtOnceCase } from './jobs-at-once-case.ts'
 import { lectureHallCase, loadCase } from './load-case.ts'
+import { longQueueCase } from './long-queue-case.ts'
 import { restartCase } from './restart-case.ts'
 import { routableCase } from './routable-case.ts'
 import { routingCase } from './routing-case.ts'
@@ -19,6 +20,7 @@ import { sessionStartCase } from './session-start-case.ts'
 import { slurmStartCase } from './slurm-start-case.ts'
 import { socketMemoryCase } from './socket-memory-case.ts'
 import { sshCase } from './ssh-case.ts'
+import { sweepCase } from './sweep-case.ts'
 import { agentDownloadCase, downloadCase, uploadCase } from './transfer-case.ts'
 
 /** All benchmarks, in the order in which they run. */
@@ -75,6 +77,8 @@ export const CASES: readonly BenchCase[] = [
   jobStartCase,
   jobsAtOnceCase,
   jobsHistoryCase,
+  longQueueCase,
+  sweepCase,
   idleMemoryCase,
   routableCase,
   routingCase,

@@ -132,6 +132,20 @@ const TARGETS: readonly Target[] = [
     holds: (value) => value <= 2,
   },
   {
+    target: 'queue: a submission behind 10,000 jobs takes at most 1.3 times as long as behind 100',
+    benchmark: 'long-queue',
+    unit: 'x',
+    value: figure('behind 10,000 compared with 100'),
+    holds: (value) => value <= 1.3,
+  },
+  {
+    target: 'queue: a sweep takes at most half of the time of an array of Slurm',
+    benchmark: 'sweep',
+    unit: 'x',
+    value: figure('compared with an array of Slurm'),
+    holds: (value) => value <= 0.5,
+  },
+  {
     target: 'gossip: no more false deaths than memberlist, at each size',
     benchmark: 'gossip',
     unit: 'deaths',
