@@ -90,6 +90,19 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await call('listJobPrograms', ofJob)
     await call('getJobText', ofJob)
     await call('listJobTasks', ofJob)
+    await call('getJobRecord', ofJob)
+    const ofSweep = await submit('submitSweep', {
+      body: { request: { script }, names: ['seed'], rows: [['1'], ['2']] },
+    })
+    const stopSweep = async () => {
+      await call('stopSweep', { ...ofSweep, body: { force: true } })
+      await until(async () => (await call('getSweep', ofSweep)).text.includes('"endedAt":"'))
+    }
+    await stopSweep()
+    await call('runSweepAgain', { ...ofSweep, query: '?failed=true' })
+    await stopSweep()
+    await call('listSweepJobs', ofSweep)
+    await call('listSweepVersions', ofSweep)
     t.equal((await call('getJob', { id: 'none' })).status, 404)
     await call('getJobChoices')
     await call('previewDirectives', { body: { script: '/nowhere.sh' } })
