@@ -38,7 +38,7 @@ const SLOW = [
   'smoke/',
   'e2e/configuration',
   'browser/',
-  'e2e/jobs',
+  'e2e/job',
   'e2e/server',
   'launcher/plugins',
   'ides',

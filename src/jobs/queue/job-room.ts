@@ -34,6 +34,15 @@ export function requestedRoom(job: RequestingJob, servers: readonly Room[]): Roo
     : possible
 }
 
+/**
+ * Returns what a running job keeps of its request once its use is known. The default processors of a single job only slow a
+ * burst of starts. If they stayed, a few idle jobs would block all later ones of their user.
+ */
+export function measuredRequest(job: RequestingJob, request: Room): Room {
+  const chosen = job.options?.cpus ?? (job.requestsLimits ? job.limits?.cpus : null)
+  return chosen == null && job.sweep === undefined ? { ...request, cpus: 0 } : request
+}
+
 /** Throws BAD_REQUEST if no server has the processors and the memory that a user has chosen. */
 export function requireServer(
   { options }: Pick<WorkbenchJob, 'options'>,

@@ -11,7 +11,7 @@ import {
 } from '../../placement/room.ts'
 import type { RunningJobs } from '../running-jobs.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
-import { requestedRoom } from './job-room.ts'
+import { measuredRequest, requestedRoom } from './job-room.ts'
 
 /** How long the first measurement may take after a start of the node or the Launcher, in ms. */
 const MEASURED_WITHIN_MS = 12_000
@@ -103,9 +103,14 @@ export class ServerLoad {
 
   #claimOf(job: WorkbenchJob, isParent: boolean): RunningClaim {
     const isHere = this.#isHere(job)
+    const request = this.requestOf(job) ?? NO_ROOM
+    const isMeasured = Date.now() - job.stateAt.getTime() > MEASURED_WITHIN_MS
     return {
       user: job.user,
-      room: maxRoom(this.requestOf(job) ?? NO_ROOM, isHere ? this.#useOf(job) : NO_ROOM),
+      room: maxRoom(
+        isMeasured && job.state === 'Running' ? measuredRequest(job, request) : request,
+        isHere ? this.#useOf(job) : NO_ROOM,
+      ),
       isHere,
       isOfSweep: job.sweep !== undefined,
       isChild: this.isChild(job),

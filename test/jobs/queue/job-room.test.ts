@@ -1,5 +1,5 @@
 import t from 'tap'
-import { requestedRoom, requireServer } from '../../../src/jobs/queue/job-room.ts'
+import { measuredRequest, requestedRoom, requireServer } from '../../../src/jobs/queue/job-room.ts'
 import type { WorkbenchJob } from '../../../src/jobs/workbench-job.ts'
 import { workbenchJob } from '../../fixtures/jobs/job.ts'
 
@@ -33,6 +33,16 @@ t.test('a limit is a request only if its user has chosen it', async (t) => {
     [2, 9000],
     'a large profile gets a whole server',
   )
+})
+
+t.test('an idle job keeps only the processors that were chosen, or those of a sweep', async (t) => {
+  const request = { cpus: 1, memoryBytes: MIB }
+  const kept = (job: Partial<WorkbenchJob>) =>
+    measuredRequest(workbenchJob({ limits: limits(1, 1), ...job }), request)
+  t.strictSame(kept({ options: { memoryMib: 1 } }), { cpus: 0, memoryBytes: MIB })
+  t.strictSame(kept({ options: { cpus: 1 } }), request)
+  t.strictSame(kept({ requestsLimits: true }), request)
+  t.strictSame(kept({ sweep: 's' }), request)
 })
 
 t.test('refuses a choice that no single server can meet', async (t) => {
