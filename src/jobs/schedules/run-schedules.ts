@@ -16,6 +16,7 @@ const MISSED = 'A run was missed because no server could start it in time.'
 
 /** The problem of a schedule whose tick came while the previous run was still going. */
 const OVERLAPPED = 'A run was skipped because the previous one was still going.'
+const HELD = 'The next run waits, because the previous one is still going.'
 
 /**
  * Explains why a run could not start, with the error message of the submission. `again` is true if
@@ -133,7 +134,10 @@ export class RunSchedules implements Task {
     { tick, next }: TickStep & { readonly do: 'run' },
     outcome: TickOutcome,
   ): Promise<void> {
-    if (outcome.did === 'overlap') {
+    // The previous run has read older results, and no later tick would make up for this one.
+    if (outcome.did === 'overlap' && schedule.follows) {
+      await this.#deps.store.postpone(schedule, LEASE_MS, HELD)
+    } else if (outcome.did === 'overlap') {
       this.ticks.add('passed')
       await this.#deps.store.pass(schedule, next, OVERLAPPED)
     }

@@ -149,6 +149,14 @@ t.test('continues without a job after an overlap, or if the tick has one', async
   }
 })
 
+t.test('a schedule that follows another waits for its previous run', async (t) => {
+  const follower = { ...storedSchedule(), cron: '', follows: 's0', missed: 'once' as const }
+  const node = Object.assign(nodeWith([follower]), { outcome: 'overlap' })
+  await node.run()
+  const problem = 'The next run waits, because the previous one is still going.'
+  t.strictSame(node.written, [['postpone', 's1', 5000, problem]])
+})
+
 t.test('retries a tick after a temporary error, and says so', async (t) => {
   const node = Object.assign(nodeWith(), { refusal: new AtelierError('LIMIT_REACHED', 'Full.') })
   await node.run()
