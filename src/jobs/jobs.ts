@@ -14,7 +14,7 @@ import { jobPlacementRequest } from './held-job.ts'
 import { jobRequest, repeatedRequest, type PartialJobRequest } from './requests/job-request.ts'
 import type { Stopper } from '../sessions/lost-sentences.ts'
 import type { ResourceOptions } from '../placement/resource-options.ts'
-import { repeatLinks } from './groups/attempts.ts'
+import { findReplacedRetry, repeatLinks } from './groups/attempts.ts'
 import type { Predecessors } from './groups/predecessors.ts'
 import { stopChanges } from './job-stops.ts'
 import type { JobListQuery, JobStore, NewJob } from './job-store.ts'
@@ -68,7 +68,7 @@ interface JobsDeps {
   readonly scripts: SubmittedScripts
   /** Throws BAD_REQUEST or VERSION_UNUSABLE if the job would fail before its code runs. */
   readonly requireRunnable: (user: string, request: JobRequest) => Promise<void>
-  readonly predecessors: Pick<Predecessors, 'resolve' | 'remaining'>
+  readonly predecessors: Pick<Predecessors, 'resolve' | 'remaining' | 'newest'>
   /** Throws BAD_REQUEST if no server can ever meet the request of a job. */
   readonly requireServer: (job: Pick<JobRequest, 'cluster' | 'options'>) => void
   /** Throws BAD_REQUEST while a node has a release that ignores sweeps, steps and retries. */
@@ -220,7 +220,7 @@ export class Jobs {
     throw new AtelierError('VERSION_CONFLICT', 'The job keeps changing. Try again.')
   }
 
-  /** Submits a new job with the same request. Throws like `getJob` and `submitJob`. */
+  /** Submits a new job with the same request, in place of a retry that waits. Throws STATE_CHANGED, and like `getJob` and `submitJob`. */
   async runAgain(
     user: string,
     id: string,
@@ -228,8 +228,16 @@ export class Jobs {
     choice: JobSource & RepeatChoice = {},
   ): Promise<SubmittedJob> {
     const job = await this.getJob(user, id)
+    const replayed = await this.findReplay(user, once)
+    if (replayed !== undefined) return { job: replayed, replayed: true }
+    const retry = findReplacedRetry(job, await this.#deps.predecessors.newest(job))
     const request = await this.repeatedRequest(job, choice)
-    return this.submitJob(user, request, once, { ...choice, links: repeatLinks(job) })
+    const submitted = await this.submitJob(user, request, once, {
+      ...choice,
+      links: repeatLinks(job),
+    })
+    if (retry !== undefined) await this.stopJob(user, retry, { force: false })
+    return submitted
   }
 
   /** Returns the request that repeats a job. Throws BAD_REQUEST. */

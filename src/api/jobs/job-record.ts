@@ -22,7 +22,11 @@ const recordResponse = z
     git: z
       .object({
         commit: z.string(),
-        hasChanges: z.boolean().describe('True if tracked files differed from the commit.'),
+        hasChanges: z
+          .boolean()
+          .describe(
+            "True if tracked files differed from the commit, or if it lacks the job's own file.",
+          ),
       })
       .optional()
       .describe(

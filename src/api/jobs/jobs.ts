@@ -160,7 +160,7 @@ const runJobAgain = {
     ),
   },
   body: runAgainBody.optional(),
-  errors: ['JOB_NOT_FOUND', ...JOB_REFUSALS],
+  errors: ['JOB_NOT_FOUND', 'STATE_CHANGED', ...JOB_REFUSALS],
   responses: submitted,
 } as const
 

@@ -9,7 +9,7 @@ import { Outage } from '../client/outage.ts'
 import { pollUntil } from '../client/own-jobs.ts'
 import type { OwnSweep } from '../client/own-sweeps.ts'
 import type { CliContext } from '../context.ts'
-import { ExitWith } from '../failure.ts'
+import { CommandFailure, ExitWith } from '../failure.ts'
 import { print, textTable } from '../print.ts'
 import type { JobArguments, NewJobOptions } from './job-body.ts'
 import { EXIT_LOST, factLines, mib, runTime } from './job-texts.ts'
@@ -28,7 +28,7 @@ export async function sweepTableOf({
   options,
 }: JobArguments<NewJobOptions & SweepOptions>): Promise<SweepTable | undefined> {
   const { each, eachRow, env = [] } = options
-  if (eachRow === undefined) return each && combineLists(each)
+  if (eachRow === undefined) return each && requireSeveral(combineLists(each))
   // Loaded on demand, because the parser would delay every other command.
   const { readSweepTable, requireHeader } = await import('./sweep-table.ts')
   const table = await readSweepTable(eachRow)
@@ -36,6 +36,15 @@ export async function sweepTableOf({
   if (!hasDocument(options.kind ?? kindOfFile(file)))
     requireHeader(table, eachRow, [file, ...args, ...env])
   return combineLists(each ?? [], table)
+}
+
+/** One row usually means that the shell has split a list, or that the list has another syntax. */
+function requireSeveral(table: SweepTable): SweepTable {
+  if (table.rows.length > 1) return table
+  throw new CommandFailure(
+    'USAGE',
+    '--each: these values give only one job. Join them with commas, such as file=a.csv,b.csv, or write a range without braces, such as seed=1..10.',
+  )
 }
 
 /** Prints the id of a sweep or, with `follow`, its progress until it ends; then exits like `awaitSweep`. */

@@ -36,7 +36,7 @@ export function parseSweepTable(text: string, path: string): SweepTable {
     const counts = `${uneven.cells.length} in row ${uneven.number}, but ${first.cells.length} in row ${first.number}`
     throw refusal(
       path,
-      `has different numbers of columns: ${counts}. Its first row must have the names, with no title above it.`,
+      `has different numbers of columns: ${counts}. Its first row must have the names, with no title above it. A value that contains "${delimiter}" needs quotes, with no space before them.`,
     )
   }
   // R and pandas write the numbers of the rows into a first column without a name.

@@ -1,4 +1,5 @@
 import { constants } from 'node:os'
+import { AtelierError } from '../../errors.ts'
 import {
   DRAINED_CODE,
   INTERRUPTED_CODE,
@@ -15,7 +16,8 @@ import { deriveId } from '../derived-id.ts'
 import { isOutOfMemory } from '../job-sentences.ts'
 import type { NewJob } from '../job-store.ts'
 import { copyOfJob } from '../take-back/job-copy.ts'
-import type { JobLinks, WorkbenchJob } from '../workbench-job.ts'
+import { isFinalJob, type JobLinks, type WorkbenchJob } from '../workbench-job.ts'
+import type { CurrentJob } from './group-store.ts'
 
 const FIRST_PAUSE_MS = 15_000
 const MAX_PAUSE_MS = 3_600_000
@@ -57,6 +59,22 @@ export function nextAttempt(job: WorkbenchJob, end: AttemptEnd, now: Date): NewJ
     attempt,
     notBefore: new Date(now.getTime() + pauseBefore(attempt)),
   }
+}
+
+/**
+ * Returns the id of the waiting retry that "Run again" replaces. That retry has the old text, and would overwrite the new
+ * results. Throws STATE_CHANGED while an attempt runs, because its retry could do the same.
+ */
+export function findReplacedRetry(
+  { retries }: Pick<WorkbenchJob, 'retries'>,
+  newest: Pick<CurrentJob, 'id' | 'state' | 'attempt'> | undefined,
+): string | undefined {
+  if (!retries || newest === undefined) return undefined
+  const { id, state, attempt } = newest
+  if (isFinalJob(state) || state === 'Lost') return undefined
+  if (state === 'Pending' && (attempt ?? 1) > 1) return id
+  const message = `This job has retries, and its attempt ${id} has not ended. Wait for it, or stop it first.`
+  throw new AtelierError('STATE_CHANGED', message)
 }
 
 /** Returns the links of a job that repeats this one. */

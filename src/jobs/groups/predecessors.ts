@@ -37,6 +37,11 @@ export class Predecessors {
     return [...(await this.#findStoredIds(user, after)).values()]
   }
 
+  /** Returns the newest repetition of a job, which may be that job. */
+  async newest({ id, firstJob = id }: WorkbenchJob): Promise<CurrentJob | undefined> {
+    return (await this.#deps.groups.currentJobs(firstJob))[0]
+  }
+
   /** Returns why a job must wait for a predecessor; undefined if all have succeeded. A failure comes before a job that runs. */
   async findObstacle({ after = [] }: WorkbenchJob): Promise<string | undefined> {
     let waiting: string | undefined

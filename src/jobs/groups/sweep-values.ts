@@ -69,9 +69,11 @@ export function fillValues(
     throw refusal(
       `it has no value for {${unknown}}, and ${unplaced[0][0]} has no place. Write {${unplaced[0][0]}} where it belongs.`,
     )
-  const fixed =
-    hasDocument(kind) && unplaced.find(([name]) => args.some((word) => word.startsWith(`${name}=`)))
-  if (fixed) throw refusal(`${fixed[0]} is also a fixed parameter. Remove one of the two.`)
+  const [fixed] = unplaced.find(([name]) => args.some((word) => word.startsWith(`${name}=`))) ?? []
+  if (fixed !== undefined)
+    throw refusal(
+      `${fixed} is also a fixed parameter. Remove one of the two. Write a range without braces: ${fixed}=1..10.`,
+    )
   const fill = (text: string) =>
     text.replaceAll(PLACEHOLDER, (placeholder, name: string) => byName.get(name) ?? placeholder)
   return {

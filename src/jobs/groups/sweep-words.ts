@@ -32,7 +32,7 @@ export function versionWarnings(
     .slice(1)
     .map(
       ({ jobs, changes }, index) =>
-        `${formatCount(jobs.length, 'job')} ran other code than the first (version ${index + 2}). ${changes.join(' ')}`,
+        `${formatCount(jobs.length, 'job')} ran other code than the first, called version ${index + 2} here. ${changes.join(' ')}`,
     )
 }
 

@@ -1,6 +1,12 @@
 import { dirname } from 'node:path'
 import { type JobProgramsDeps, programsFile, readNotes } from '../command/job-programs.ts'
-import { describeChanges, parseDigests, parseManifest, type WhatRan } from './manifests.ts'
+import {
+  describeChanges,
+  mergeRuns,
+  parseDigests,
+  parseManifest,
+  type WhatRan,
+} from './manifests.ts'
 
 /** A sweep is compared in at most so many versions, because each needs files to be read. */
 const MAX_VERSIONS = 20
@@ -58,7 +64,7 @@ export class JobRecords {
       // A job that has just started, or has failed early, has noted only a part.
       const same = versions.find((version) => describeChanges(version.ran, ran).length === 0)
       if (same === undefined) versions.push({ jobs: ids, ran })
-      else Object.assign(same, { jobs: [...same.jobs, ...ids], ran: { ...ran, ...same.ran } })
+      else Object.assign(same, { jobs: [...same.jobs, ...ids], ran: mergeRuns(same.ran, ran) })
     }
     return versions.map(({ jobs: ids, ran }) => ({
       jobs: ids,

@@ -5,7 +5,7 @@ const MAX_NAMED = 10
 
 export interface GitState {
   readonly commit: string
-  /** True if tracked files differed from the commit. */
+  /** True if tracked files differed from the commit, or if it lacks the job's own file. */
   readonly hasChanges: boolean
 }
 
@@ -66,6 +66,13 @@ export function describeChanges(before: WhatRan, after: WhatRan): readonly strin
   ]
 }
 
+/** Combines what is known of two runs without changes between them. */
+export function mergeRuns(first: WhatRan, second: WhatRan): WhatRan {
+  const files = new Map([...(second.code?.files ?? []), ...(first.code?.files ?? [])])
+  const merged = { ...second, ...first }
+  return { ...merged, ...(merged.code && { code: { ...merged.code, files } }) }
+}
+
 export function shortCommit({ commit }: Pick<GitState, 'commit'>): string {
   return commit.slice(0, 10)
 }
@@ -74,7 +81,10 @@ function codeChanges(
   before: NonNullable<WhatRan['code']>,
   after: NonNullable<WhatRan['code']>,
 ): readonly string[] {
-  const files = changedKeys(before.files, after.files)
+  // A file that only one of them has is no code that both have run.
+  const files = changedKeys(before.files, after.files).filter(
+    (name) => before.files.has(name) && after.files.has(name),
+  )
   const sentences = files.length === 0 ? [] : [`Code beside its file differs: ${listed(files)}.`]
   if (!before.git || !after.git) return sentences
   if (before.git.commit !== after.git.commit)

@@ -24,19 +24,27 @@ print_git() {
       edits=$(run_git diff --no-ext-diff --no-textconv HEAD -- ':/*.py' ':/*.[Rr]' ':/*.sh' ":(exclude,literal)$1") || return 0
       [ -z "$edits" ] || echo "edits $(printf %s "$edits" | cksum)"
       ;;
-    *) echo "git ${commit%%[!0-9a-f]*} clean" ;;
+    *)
+      tracked=$(run_git ls-files -- ":(literal)$1") || return 0
+      if [ -n "$tracked" ]; then state=clean; else state=changed; fi
+      echo "git ${commit%%[!0-9a-f]*} $state"
+      ;;
   esac
 }
 
 # Prints checksums of the code beside the file $1. The job runs the submitted text of that file itself.
+# Other folders than the usual ones of code may have millions of files, so they are not listed.
 print_code() {
   cd -P -- "${1%/*}/" || return 0
   own=${1##*/}
   print_git "$own"
   set --
-  for file in *.py *.R *.r *.sh; do
-    [ $# -lt 200 ] || break
-    if [ -f "$file" ] && [ "$file" != "$own" ]; then set -- "$@" "./$file"; fi
+  for folder in . ./R ./src ./lib ./utils ./scripts ./*/__init__.py ./src/*/__init__.py; do
+    folder=${folder%/__init__.py}
+    for file in "$folder"/*.py "$folder"/*.[Rr] "$folder"/*.sh; do
+      [ $# -lt 200 ] || break 2
+      if [ -f "$file" ] && [ "$file" != "./$own" ]; then set -- "$@" "$file"; fi
+    done
   done
   [ $# -eq 0 ] || timeout 2 cksum "$@"
 }

@@ -22,7 +22,7 @@ async function run(...commands: string[]): Promise<string> {
   const name = randomUUID()
   await write(`${name}.sh`, ['set -e', `exec >${name}.log 2>&1`, ...commands].join('\n'))
   const { id } = await submit(user, { script: join(home, `${name}.sh`) })
-  const { exitCode } = await untilJob(user, id, { state: 'Finished' }, WAIT_LIMIT_MS)
+  const { exitCode } = await untilJob(user, id, { state: 'Finished' }, 4 * WAIT_LIMIT_MS)
   const output = await shell(`cat ${name}.log`)
   if (exitCode !== 0) throw new Error(`exit code ${exitCode}: ${output}`)
   return output

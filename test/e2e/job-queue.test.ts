@@ -3,18 +3,18 @@ import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import t from 'tap'
-import type { JobJson } from '../../../src/api/jobs/job-json.ts'
-import type { JobRecordJson } from '../../../src/api/jobs/job-record.ts'
-import type { ScheduleJson } from '../../../src/api/jobs/schedule-json.ts'
-import type { SweepJobJson, SweepJson } from '../../../src/api/jobs/sweep-json.ts'
-import { maxRequestOn } from '../../../src/placement/room.ts'
-import { serverMemory } from '../../../src/system/linux/memory-shares.ts'
-import { dataDirectory } from '../../fixtures/atelier.ts'
-import { TestCli } from '../../fixtures/cli.ts'
-import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
-import { startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
-import { jobNow, JobScripts, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
-import { until } from '../../fixtures/until.ts'
+import type { JobJson } from '../../src/api/jobs/job-json.ts'
+import type { JobRecordJson } from '../../src/api/jobs/job-record.ts'
+import type { ScheduleJson } from '../../src/api/jobs/schedule-json.ts'
+import type { SweepJobJson, SweepJson } from '../../src/api/jobs/sweep-json.ts'
+import { maxRequestOn } from '../../src/placement/room.ts'
+import { serverMemory } from '../../src/system/linux/memory-shares.ts'
+import { dataDirectory } from '../fixtures/atelier.ts'
+import { TestCli } from '../fixtures/cli.ts'
+import { untilAllSeeAll } from '../fixtures/clients/cluster-view.ts'
+import { startTestCluster, type TestNode } from '../fixtures/cluster.ts'
+import { jobNow, JobScripts, submit, untilJob } from '../fixtures/jobs/jobs.ts'
+import { until } from '../fixtures/until.ts'
 
 const cluster = await startTestCluster(t, { nodes: 2, settings: { limits: { '*': { jobs: 3 } } } })
 const one = cluster.nodes[0] as TestNode
@@ -29,6 +29,7 @@ const created = await user.request<{ token: string }>('POST', '/api/v1/tokens', 
 const cli = new TestCli({
   environment: { ATELIER_TOKEN: created.body.token, ATELIER_ADDRESS: one.address },
 })
+const account = (await user.request<{ user: string }>('GET', '/api/v1/me')).body.user
 const submitted = async (...words: string[]) =>
   (await cli.json<{ id: string }>('job', 'submit', ...words)).id
 const reasonOf = (id: string, pattern: RegExp) =>
@@ -172,6 +173,40 @@ t.test(
   },
 )
 
+t.test('"run again" replaces a retry that waits with the old text', async (t) => {
+  const script = await scripts.write('get.sh', 'exit 1')
+  const first = await submitted(script, '--retries', '5')
+  await untilJob(user, first, { exitCode: 1 })
+  await scripts.held('get.sh')
+  const again = await until(async () => {
+    const { status, body } = await user.request<JobJson>('POST', `/api/v1/jobs/${first}/run-again`)
+    return status === 201 && body
+  })
+  const { body } = await user.request<{ items: JobJson[] }>(
+    'GET',
+    '/api/v1/jobs?q=get.sh&state=Pending,Running',
+  )
+  t.strictSame(
+    body.items.filter(({ desired }) => desired === 'running').map(({ id }) => id),
+    [again.id],
+  )
+  t.match(await cli.run('job', 'run-again', first), { code: 1, stderr: /has not ended/ })
+  await scripts.release(script)
+  await untilJob(user, again.id, { exitCode: 0 })
+})
+
+t.test('a list that the shell has split is refused', async (t) => {
+  const script = await scripts.write('split.sh', '')
+  for (const words of [
+    ['f=a.csv', 'b.csv'],
+    ['n=1', 'n=2', '--each', 'k=a,b'],
+  ])
+    t.match(await cli.run('job', 'submit', script, '--each', ...words), {
+      stderr: /without braces/,
+    })
+  t.equal(await scripts.runs(script), 0)
+})
+
 t.test('jobs that take all places get the results of their own jobs', async (t) => {
   const child = await scripts.write('child.sh', 'echo "$1"')
   const parent = await scripts.write(
@@ -196,15 +231,14 @@ t.test(
       'import sys\nfrom lib import model\nprint(model.FACTOR * int(sys.argv[1]))\n',
     )
     const inProject = execa({ cwd: project })
-    await inProject`sh -c ${'git init -q && git add . && git -c user.name=a -c user.email=a@example.org commit -qm a && python3 -m venv .venv'}`
+    await inProject`sh -c ${'git init -q && git add . && git -c user.name=a -c user.email=a@example.org commit -qm a && /usr/bin/python3 -m venv .venv'}`
+    const commit = (await inProject`git rev-parse HEAD`).stdout
+    await inProject`chown -hR ${account} .`
     const sweep = await submitted(script, '--each', 'n=1,2')
     t.match(await cli.run('job', 'wait', sweep), { code: 0, stderr: /^$/ })
     const first = (await showSweep(sweep)).jobs[0]?.id ?? ''
     const record = await cli.json<JobRecordJson>('job', 'show', first, '--packages')
-    t.strictSame(record.git, {
-      commit: (await inProject`git rev-parse HEAD`).stdout,
-      hasChanges: false,
-    })
+    t.strictSame(record.git, { commit, hasChanges: false })
     const byHand = (await inProject`.venv/bin/pip list --format json`).stdout
     t.strictSame(
       record.packages.map(({ name, version }) => ({ name, version })),
@@ -221,6 +255,19 @@ t.test(
     )
   },
 )
+
+t.test('a new script is no part of the commit, and only changed helpers count', async (t) => {
+  const project = await dataDirectory(t)
+  const inProject = (commands: string) => execa({ cwd: project })`sh -c ${commands}`
+  await inProject(
+    `git init -q && git -c user.name=a -c user.email=a@example.org commit -qm a --allow-empty && mkdir R && touch new.sh R/f.R && chown -R ${account} .`,
+  )
+  const id = await submitted(join(project, 'new.sh'))
+  await cli.run('job', 'wait', id)
+  t.match((await cli.run('job', 'show', id)).stdout, /with uncommitted changes/)
+  await inProject('touch other.sh && echo 1 >R/f.R')
+  t.match((await cli.run('job', 'run-again', '-f', id)).stderr, /beside its file differs: R\/f.R\./)
+})
 
 t.test('an R job records the packages of its libraries', async (t) => {
   const script = join(scripts.directory, 'version.R')
