@@ -76,7 +76,7 @@ t.test('the second schedule of a pipeline runs after the retry of the first', as
   await until(async () => /^reported$/m.test(await shell('ls')))
   const attempts = await items<JobJson>('jobs?q=fetch.py')
   t.strictSame(
-    attempts.map(({ attempt, exitCode }) => [attempt, exitCode]),
+    attempts.map(({ attempt = 1, exitCode }) => [attempt, exitCode]),
     [
       [2, 0],
       [1, 1],
