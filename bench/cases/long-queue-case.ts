@@ -9,7 +9,7 @@ import type { BenchCase } from './bench-case.ts'
 const [SHORT, LONG] = [100, 10_000]
 const SETTLE_MS = 5000
 
-/** Measures submissions behind a short and a long queue, in turns. */
+/** Measures submissions behind a short and a long queue, in turns. They name a command, because the check of a script would hide the cost of the queue. */
 export const longQueueCase: BenchCase = {
   name: 'long-queue',
   async run({ workplace, effort, say }) {
@@ -18,6 +18,7 @@ export const longQueueCase: BenchCase = {
     const atelier = await startWholeAtelier(workplace, undefined, [
       'api.requests_per_minute=1000000',
       limits,
+      'jobs.commands.wait={ exe = "/bin/true" }',
     ])
     const { user } = atelier
     const script = join(atelier.moments, 'hold.sh')
@@ -29,7 +30,7 @@ export const longQueueCase: BenchCase = {
       const ids = []
       const began = performance.now()
       for (let count = 0; count < effort.jobs; count++)
-        ids.push(await postJson(user, '/jobs', { script }))
+        ids.push(await postJson(user, '/jobs', { command: 'wait' }))
       const ms = (performance.now() - began) / effort.jobs
       await postJson(user, `/sweeps/${sweep}/stop`, {})
       for (const id of ids) await postJson(user, `/jobs/${id}/stop`, {})

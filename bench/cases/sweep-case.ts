@@ -9,7 +9,9 @@ import { submitSweep } from '../queue/submit.ts'
 import { startWholeAtelier } from '../session-start/started-atelier.ts'
 import type { BenchCase } from './bench-case.ts'
 
-const POLL_MS = 200
+const POLL_MS = 50
+/** Slurm may need an hour for all jobs, so its time comes from its rate within this many ms. */
+const SLURM_MS = 60_000
 
 /** Measures a sweep of trivial jobs, an array of Slurm and xargs, each until its last job has run. */
 export const sweepCase: BenchCase = {
@@ -21,16 +23,18 @@ export const sweepCase: BenchCase = {
     writeFileSync(script, `#!/bin/bash\necho "\${1:-$SLURM_ARRAY_TASK_ID}" >>${log}\n`, {
       mode: 0o755,
     })
-    const secondsOf = async (name: string, start: () => Promise<unknown>) => {
+    const secondsOf = async (name: string, start: () => Promise<unknown>, maxMs = Infinity) => {
       say(`${size} jobs with ${name}`)
       writeFileSync(log, '')
       chmodSync(log, 0o666)
       const numbers = () => readFileSync(log, 'utf8').split('\n').slice(0, -1)
       const began = performance.now()
       await start()
-      while (numbers().length < size) await delay(POLL_MS)
-      if (new Set(numbers()).size !== size) throw new Error(`${name} has run a job twice`)
-      return (performance.now() - began) / 1000
+      while (numbers().length < size && performance.now() - began < maxMs) await delay(POLL_MS)
+      const ran = numbers()
+      if (ran.length === 0) throw new Error(`${name} has run no job`)
+      if (new Set(ran).size !== ran.length) throw new Error(`${name} has run a job twice`)
+      return ((performance.now() - began) / 1000) * (size / ran.length)
     }
     const ours = await secondsOf('Atelier', () => submitSweep(atelier.user, script, size))
     const floor = await secondsOf('xargs', () =>
@@ -47,7 +51,7 @@ export const sweepCase: BenchCase = {
     )
     const array = async () =>
       slurm.runAs(await jobAccount(), 'sbatch', `--array=1-${size}`, '--output=/dev/null', script)
-    const onSlurm = await secondsOf('Slurm', array)
+    const onSlurm = await secondsOf('Slurm', array, SLURM_MS)
     await stopSlurm()
     await atelier.stop()
     return {
