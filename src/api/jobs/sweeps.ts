@@ -115,7 +115,7 @@ const runSweepAgain = {
   responses: { 202: { description: 'The sweep with its new jobs.', body: sweepResponse } },
 } as const
 
-/** Finds a sweep by id: the caller's own, or one of a user whom the caller reaches. Throws SWEEP_NOT_FOUND. */
+/** Finds a sweep that the caller owns, or that the caller's role may access. Throws SWEEP_NOT_FOUND. */
 export async function sweepFor(sweeps: Sweeps, caller: Caller, id: string): Promise<Sweep> {
   const find = async () => (await sweeps.findSweeps([id]))[0]
   return (await amongAll(caller, find)) ?? sweeps.getSweep(caller.user, id)

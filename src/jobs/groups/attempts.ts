@@ -39,7 +39,7 @@ const STOP_CODES = (['SIGHUP', 'SIGINT', 'SIGKILL', 'SIGTERM'] as const).map(
 
 type RunEnd = Pick<Run, 'status' | 'exitCode' | 'statusCode' | 'statusMessage'>
 
-/** How an attempt has ended: by itself, `refused` before it had a run, or `stopped` by Atelier. */
+/** How an attempt has ended: the end of its run, `refused` before it had a run, or `stopped` by Atelier. */
 export type AttemptEnd = RunEnd | 'refused' | 'stopped'
 
 export function hasRetries({ retries = 0, attempt = 1 }: WorkbenchJob): boolean {

@@ -91,7 +91,7 @@ export class StartJobs {
     await this.#endDeadlock(waits.findLast(({ lack }) => lack === 'parents')?.job)
   }
 
-  /** Adds the limits of the lines' users to `limits`. A user whose limits are unknown holds up nobody. */
+  /** Adds the limits of the lines' users to `limits`. Skips the lines of a user whose limits are unknown. */
   async #readyLines(
     round: Round,
     limits: Map<string, JobLimits>,

@@ -671,7 +671,7 @@ t.test('if idle parents have all the memory for minutes, a child fails', async (
     }
   }
   await wait(100)
-  t.equal(node.job('child')?.state, 'Pending', 'a parent that computes may end by itself')
+  t.equal(node.job('child')?.state, 'Pending', 'a parent that computes may still finish')
   await wait(0)
   t.match(node.job('child'), { state: 'Failed', reason: BLOCKED_BY_PARENTS })
 })
