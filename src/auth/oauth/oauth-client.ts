@@ -3,6 +3,7 @@ import type { Configuration, CustomFetch } from 'openid-client'
 import { z } from 'zod'
 import { AtelierError } from '../../errors.ts'
 import { fetchFromProvider } from '../openid/provider-fetch.ts'
+import { refusesClient } from '../openid/secret-methods.ts'
 
 const ANSWER_SECONDS = 10
 
@@ -186,8 +187,7 @@ async function asClient<T>(
     return send(client)
   }
   return sendWith(library.ClientSecretPost).catch((failure: unknown) => {
-    const { status, error } = refusal.parse(failure)
-    if (error !== 'invalid_client' && (status !== 401 || error === 'invalid_grant')) throw failure
+    if (!refusesClient(failure)) throw failure
     return sendWith(library.ClientSecretBasic)
   })
 }

@@ -6,6 +6,7 @@ import { clientSecret } from '../openid/client-secret.ts'
 import { explainFailure } from '../openid/failures.ts'
 import { fetchFromProvider } from '../openid/provider-fetch.ts'
 import type { Provider, ProviderResponse } from '../openid/provider.ts'
+import { OTHER_SUBJECT } from '../openid/refusals.ts'
 import { toClaims, serviceOf } from './plain-claims.ts'
 import { beginAuthorization, codeGrant, type OAuthTokens, requestTokens } from './oauth-client.ts'
 
@@ -58,7 +59,7 @@ export class PlainProvider implements Provider {
     const refresh = refreshOf(tokens)
     try {
       const claims = await this.#claims(tokens)
-      if (claims.sub !== subject) return { refusal: 'another subject' }
+      if (claims.sub !== subject) return { refusal: OTHER_SUBJECT }
       return { claims, refresh, userInfoFailure: undefined }
     } catch (error) {
       if (error instanceof Unauthorized) return { refusal: 'User disabled, or approval withdrawn' }

@@ -14,7 +14,8 @@ import { claimRules, type Claims, lacksAddress } from './identity.ts'
 import { KnownMetadata } from './known-metadata.ts'
 import { LogoutTokens, type ProviderLogout } from './logout-token.ts'
 import { fetchFromProvider } from './provider-fetch.ts'
-import { mayHaveUsedToken } from './refusals.ts'
+import { mayHaveUsedToken, OTHER_SUBJECT, REFUSAL_CODES } from './refusals.ts'
+import { orderSecretMethods, refusesClient, type SecretMethod } from './secret-methods.ts'
 
 const OFFLINE = 'offline_access'
 const TIMEOUT_SECONDS = 10
@@ -61,6 +62,7 @@ export class OpenIdProvider {
   readonly #live: Pick<LiveConfig, 'config'>
   readonly #logoutTokens = new LogoutTokens()
   readonly #cache = new KnownMetadata(discover)
+  #acceptedMethod: SecretMethod | undefined
 
   constructor({ live }: { readonly live: Pick<LiveConfig, 'config'> }) {
     this.#live = live
@@ -111,19 +113,19 @@ export class OpenIdProvider {
     return this.#explained(async () => {
       const client = await import('openid-client')
       const configuration = await this.#configuration()
-      // The provider may use another key than a minute ago. A new configuration reads the keys again.
-      client.enableNonRepudiationChecks(configuration)
       const answer = new URL(`${attempt.redirectUri}?${query.toString()}`)
-      const tokens = await client
-        .authorizationCodeGrant(configuration, answer, {
+      const tokens = await this.#requestTokens(configuration, (current) => {
+        // The provider may use another key than a minute ago. A new configuration reads the keys again.
+        client.enableNonRepudiationChecks(current)
+        return client.authorizationCodeGrant(current, answer, {
           expectedState: attempt.state,
           expectedNonce: attempt.nonce,
           pkceCodeVerifier: attempt.verifier,
           idTokenExpected: true,
         })
-        .catch((error: unknown) => {
-          throw attempt.triesOffline && mayRefuseOffline(error) ? new OfflineRefused() : error
-        })
+      }).catch((error: unknown) => {
+        throw attempt.triesOffline && mayRefuseOffline(error) ? new OfflineRefused() : error
+      })
       const claims = tokens.claims()
       if (claims === undefined || tokens.id_token === undefined) {
         throw new Misconfigured('The identity provider sent no ID token.')
@@ -143,12 +145,13 @@ export class OpenIdProvider {
     let configuration: Configuration | undefined
     try {
       configuration = await this.#configuration()
-      const tokens = await client.refreshTokenGrant(configuration, token)
-      if ((tokens.claims()?.sub ?? subject) !== subject) return { refusal: 'another subject' }
+      const tokens = await this.#requestTokens(configuration, (current) =>
+        client.refreshTokenGrant(current, token),
+      )
+      if ((tokens.claims()?.sub ?? subject) !== subject) return { refusal: OTHER_SUBJECT }
       return await this.#toResponse(configuration, tokens, subject)
     } catch (error) {
-      // All other errors concern Atelier or the provider, and must lock no user out (RFC 6749, 5.2).
-      if (error instanceof client.ResponseBodyError && error.error === 'invalid_grant') {
+      if (error instanceof client.ResponseBodyError && REFUSAL_CODES.has(error.error)) {
         return { refusal: error.error_description?.slice(0, 300) ?? error.error }
       }
       const mayBeUsed = configuration !== undefined && mayHaveUsedToken(error)
@@ -228,20 +231,43 @@ export class OpenIdProvider {
     }
   }
 
-  /** Returns a new configuration for each use, because each one keeps the provider's keys that it has read. */
+  /** Sends a request to the token endpoint. If the provider refuses the client, it sends the secret in the other way. */
+  async #requestTokens<T>(
+    configuration: Configuration,
+    send: (configuration: Configuration) => Promise<T>,
+  ): Promise<T> {
+    const metadata = configuration.serverMetadata()
+    const methods = orderSecretMethods(
+      metadata.token_endpoint_auth_methods_supported,
+      this.#acceptedMethod,
+    )
+    let firstRefusal: unknown
+    for (const method of methods) {
+      try {
+        const tokens = await send(await this.#configure(metadata, method))
+        this.#acceptedMethod = method
+        return tokens
+      } catch (error) {
+        if (!refusesClient(error)) throw error
+        firstRefusal ??= error
+      }
+    }
+    throw firstRefusal
+  }
+
+  /** Returns a configuration for all endpoints but that for tokens. */
   async #configuration(age = FRESH_MS): Promise<Configuration> {
+    return this.#configure(await this.#metadata(age), 'client_secret_basic')
+  }
+
+  /** Returns a new configuration for each use, because each one keeps the provider's keys that it has read. */
+  async #configure(metadata: ServerMetadata, method: SecretMethod): Promise<Configuration> {
     const client = await import('openid-client')
     const id = this.#live.config.auth.openid_client_id ?? ''
-    const metadata = await this.#metadata(age)
     const secret = clientSecret(this.#live.config)
-    // This is the default of the specification. Some providers do not decode the secret in that header correctly.
-    const methods = metadata.token_endpoint_auth_methods_supported ?? ['client_secret_basic']
-    const proof =
-      secret === undefined
-        ? client.None()
-        : methods.includes('client_secret_post')
-          ? client.ClientSecretPost(secret)
-          : client.ClientSecretBasic(secret)
+    const prove =
+      method === 'client_secret_post' ? client.ClientSecretPost : client.ClientSecretBasic
+    const proof = secret === undefined ? client.None() : prove(secret)
     const tolerance = { [client.clockTolerance]: CLOCK_TOLERANCE_SECONDS }
     const configuration = new client.Configuration(metadata, id, tolerance, proof)
     configuration[client.customFetch] = fetchFromProvider

@@ -191,7 +191,7 @@ export const authTable = z
     openid_renew_seconds: lasting(
       300,
       60,
-      'How often Atelier asks the identity provider again about each user, with a refresh token. Refused users lose access.',
+      'How often Atelier asks the identity provider again about each user, with a refresh token. Users whom it certainly refuses lose access.',
     ),
     openid_doubt_seconds: lasting(
       3 * 86_400,

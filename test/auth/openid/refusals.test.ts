@@ -13,18 +13,43 @@ t.test('a refusal ends no access if it names the token, or the token may be over
     'Token is not active',
     'Offline session not active',
     'AADSTS70043: expired',
+    'AADSTS50078: the second factor has expired',
+    'AADSTS50076: a second factor is required',
   ]) {
     t.equal(classifyRefusal(text, FRESH), 'expired', text)
-    t.equal(classifyRefusal(`Not: ${text}`, FRESH), 'denied', 'only the beginning counts')
+    t.equal(classifyRefusal(`Not: ${text}`, FRESH), 'doubted', 'only the beginning counts')
   }
   t.equal(classifyRefusal('', { ...FRESH, hasRunOut: true }), 'expired')
   t.equal(classifyRefusal('', { ...FRESH, mayBeUsed: true }), 'doubted')
   t.equal(classifyRefusal('Maximum allowed refresh token reuse exceeded', FRESH), 'doubted')
 })
 
+t.test('a refusal that may have another cause than the user leaves a doubt', async (t) => {
+  for (const text of [
+    'The refresh token is invalid or expired.',
+    'AADSTS50173: the grant was revoked',
+    'AADSTS500570: another code',
+    'invalid_grant',
+  ])
+    t.equal(classifyRefusal(text, FRESH), 'doubted', text)
+})
+
+t.test('a session that Keycloak has removed before its time ends access', async (t) => {
+  for (const text of ['Session not active', 'Offline user session not found']) {
+    t.equal(classifyRefusal(text, FRESH), 'denied', text)
+    t.equal(classifyRefusal(text, { ...FRESH, hasRunOut: true }), 'expired')
+    t.equal(classifyRefusal(text, { ...FRESH, mayBeUsed: true }), 'doubted')
+  }
+})
+
 t.test('a refusal that names a disabled user always ends access', async (t) => {
   const over = { hasRunOut: true, mayBeUsed: true }
-  for (const text of ['User disabled', 'AADSTS50057: disabled']) {
+  for (const text of [
+    'User disabled',
+    'AADSTS50057: disabled',
+    'AADSTS50105: not assigned',
+    'another subject',
+  ]) {
     t.equal(classifyRefusal(text, over), 'denied', text)
     t.equal(classifyRefusal(`Not: ${text}`, over), 'expired', 'only the beginning counts')
   }
@@ -64,6 +89,8 @@ t.test('only a request that the provider may have handled can have used the toke
     answer = given
     t.match(await renew(), { mayBeUsed }, JSON.stringify(given))
   }
+  answer = [400, { error: 'interaction_required', error_description: 'AADSTS50078: expired' }]
+  t.strictSame(await renew(), { refusal: 'AADSTS50078: expired' })
   await once(server.close(), 'close')
   t.match(await renew(), { mayBeUsed: false }, 'a refused connection')
 })

@@ -21,7 +21,7 @@ const ANN: DueRenewal = {
   mayBeUsed: false,
 }
 const ANSWER = { claims: {}, userInfoFailure: undefined, refresh: { token: 'new', endsIn: 60 } }
-const REFUSAL = { refusal: 'Account disabled' }
+const REFUSAL = { refusal: 'Session not active' }
 const FAILURE = { failure: new AtelierError('SIGN_IN_UNAVAILABLE', 'timeout'), mayBeUsed: true }
 
 interface Situation {
@@ -125,6 +125,11 @@ t.test('only a refusal of the user ends access, and a confirmation extends it', 
       { answer: { refusal: 'AADSTS70043: The refresh token has expired.' } },
       ['expired'],
     ],
+    [
+      "Okta's one text for expired and revoked tokens",
+      { answer: { refusal: 'The refresh token is invalid or expired.' } },
+      ['doubted'],
+    ],
     ['another cluster key', { due: [{ ...ANN, sealed: 'foreign' }] }, ['doubted']],
     ['incomplete claims', { name: new AtelierError('SIGN_IN_UNAVAILABLE') }, ['keep <new> for 60']],
     ['a lost answer', { answer: FAILURE }, []],
@@ -146,7 +151,7 @@ t.test('only a refusal of the user ends access, and a confirmation extends it', 
 
 t.test('the audit log says why the access of a user has ended', async (t) => {
   const cases: [Situation, reason: string][] = [
-    [{ answer: REFUSAL }, 'Account disabled'],
+    [{ answer: REFUSAL }, 'Session not active'],
     [{ name: new AtelierError('ACCOUNT_REFUSED', 'Another domain.') }, 'Another domain.'],
     [{ name: 'bob' }, "The user's name is now bob."],
   ]

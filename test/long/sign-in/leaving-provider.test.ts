@@ -175,6 +175,16 @@ t.test('access ends when the identity provider ends it', async (t) => {
     t.match(await read('/me', token), { mustSignInAgain: false })
   })
 
+  await t.test('a refusal without a cause asks for a sign-in, and keeps access', async (t) => {
+    const { token } = await arrive('vague')
+    provider.namesRemovedUsers = false
+    t.teardown(() => (provider.namesRemovedUsers = true))
+    provider.users.delete('vague')
+    const me = async () => (await fetch(`${two}/api/v1/me`, { headers: token })).text()
+    await until(async () => (await me()).includes('"mustSignInAgain":true'))
+    t.strictSame(await statusEverywhere(addresses, token), [200, 200])
+  })
+
   await t.test("in a cluster too, a session's page creates no token", async (t) => {
     const { cookie } = await arrive('script')
     const request = { method: 'POST', headers: { ...cookie, 'sec-fetch-site': 'same-origin' } }
