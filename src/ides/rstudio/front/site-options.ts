@@ -6,6 +6,8 @@ import type { Environment } from './protocol.ts'
 import type { SiteOption } from './site-options-files.ts'
 
 const IDLE = 'Atelier stops idle sessions itself, after sessions.stop_idle_after_seconds'
+/** The spelling depends on the version of RStudio. Its report of a valid file has "no unrecognized options". */
+const UNKNOWN_KEY = /(?<!\bno )unrecogni[sz]ed/i
 const PER_SESSION = 'Atelier sets it for each session'
 
 /** The keys that a site cannot change, with the value that sessions have if it is always the same. */
@@ -92,7 +94,7 @@ async function findRefused(
   for (const option of options) {
     const error = await testOptions([option], deps)
     if (error === undefined) continue
-    const isUnknown = error.includes('unrecognised option')
+    const isUnknown = UNKNOWN_KEY.test(error)
     refused.set(option, isUnknown ? 'this version does not know the key' : 'the value is invalid')
   }
   return refused
@@ -113,9 +115,13 @@ async function testOptions(
     .join(':')
   // The logger keeps the errors out of RStudio's log in the home.
   const env = { ...environment, LD_PRELOAD: preload, RS_LOGGER_TYPE: 'stderr' }
-  const error = await new Promise<Error | null>((resolve) => {
-    execFile(rsession, ['--test-config', `--config-file=${file}`], { env }, resolve)
+  const args = ['--test-config', `--config-file=${file}`]
+  const failure = await new Promise<string | undefined>((resolve) => {
+    // Current versions report on standard output.
+    execFile(rsession, args, { env }, (error, stdout) => {
+      resolve(error === null ? undefined : `${error.message.trim()} ${stdout}`.trim())
+    })
   })
   rmSync(file)
-  return error?.message.trim()
+  return failure
 }
