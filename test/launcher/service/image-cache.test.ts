@@ -9,6 +9,8 @@ import {
   ImageTools,
   pinnedSource,
   toolMessage,
+  UnfitImage,
+  withoutIgnoredTag,
 } from '../../../src/launcher/service/images/image-tools.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { silent } from '../../fixtures/silent-log.ts'
@@ -20,14 +22,14 @@ const IMAGE = { digest: DIGEST, source: 'docker://registry.example/tools:1', req
 /** Returns a cache whose stand-in for the tools writes a file, and then fails with `site.problem` if that is set. */
 async function startCache(t: Test) {
   const directory = await dataDirectory(t)
-  const site = { now: 0, attempts: 0, problem: '' }
+  const site = { now: 0, attempts: 0, problem: '', kind: Error as new (text: string) => Error }
   const tools = {
     problem: () => undefined,
     digestOf: async () => DIGEST,
     async fetch(_: unknown, { folder }: { folder: string }) {
       site.attempts++
       writeFileSync(join(folder, 'part'), '')
-      if (site.problem !== '') throw new Error(site.problem)
+      if (site.problem !== '') throw new site.kind(site.problem)
     },
   }
   const cache = new ImageCache({ directory, tools, log: silent, now: () => site.now })
@@ -61,6 +63,17 @@ t.test(
     t.equal((await settled({ ...IMAGE, requestedAt: '2' })).state, 'ready')
   },
 )
+
+t.test('an image that is unfit is fetched again only on a new request', async (t) => {
+  const { site, settled } = await startCache(t)
+  Object.assign(site, { problem: 'The image is for another processor.', kind: UnfitImage })
+  t.match(await settled(), { state: 'failed', problem: /processor\. .* "atelier image update"/ })
+  site.now = 30 * 86_400_000
+  await settled()
+  t.equal(site.attempts, 1)
+  site.problem = ''
+  t.equal((await settled({ ...IMAGE, requestedAt: '2' })).state, 'ready')
+})
 
 t.test('the cache removes only its own folders, and no image that is kept or in use', async (t) => {
   const { directory, cache, settled } = await startCache(t)
@@ -123,6 +136,16 @@ t.test('nodes ask a registry for the digest instead of the tag', async (t) => {
   for (const rest of ['', ':4.6', `:4.6@sha256:${'b'.repeat(64)}`])
     t.equal(pinnedSource(`docker://host:5000/r${rest}`, DIGEST), `docker://host:5000/r@${DIGEST}`)
   t.equal(pinnedSource('oci-archive:/a.tar', DIGEST), undefined)
+})
+
+t.test('a source with a digest loses its tag, which skopeo would refuse', async (t) => {
+  t.equal(withoutIgnoredTag(`docker://host:5000/r:4.6@${DIGEST}`), `docker://host:5000/r@${DIGEST}`)
+  for (const source of [
+    `docker://host:5000/r@${DIGEST}`,
+    IMAGE.source,
+    `oci-archive:/a:1@${DIGEST}`,
+  ])
+    t.equal(withoutIgnoredTag(source), source)
 })
 
 t.test('the message of a tool has its cause, and no signature of an address', async (t) => {

@@ -173,3 +173,33 @@ await test('an image for another processor is refused', async (t) => {
   )
   t.match(await image('add', 'tried', source), { code: 1, stderr: /is for the processor s390x/ })
 })
+
+await test('an image whose layers are in zstd is unpacked', async (t) => {
+  const source = `docker://127.0.0.1:${registry.port}/zstd:1`
+  const from = await smallImage(t, 'in zstd')
+  await execa('skopeo', ['copy', '--quiet', '--dest-compress-format=zstd', from, source])
+  t.match((await execa('skopeo', ['inspect', '--raw', source])).stdout, 'tar+zstd')
+  t.match(await image('add', 'tried', source), { code: 0 })
+  const [stored = ''] = storedOn(node)
+  const file = join(node.directory, 'images', stored.replace(':', '-'), 'rootfs/version')
+  t.equal(readFileSync(file, 'utf8'), 'in zstd')
+})
+
+await test('of a tag and a digest, the digest counts', async (t) => {
+  const first = await registry.push(await smallImage(t, 'first'), 'moved:1')
+  await registry.push(await smallImage(t, 'second'), 'moved:1')
+  t.match(await image('add', 'tried', `${first.source}@${first.digest}`), { code: 0 })
+  t.strictSame(storedOn(node), [first.digest])
+})
+
+await test('an image that cannot be unpacked is not fetched again', async (t) => {
+  const from = await smallImage(t, 'x')
+  const layer = join(folder, 'no-archive')
+  writeFileSync(layer, randomBytes(4096))
+  await execa('umoci', ['raw', 'add-layer', '--image', from.replace('oci:', ''), layer])
+  const { source } = await registry.push(from, 'broken:1')
+  t.match(await image('add', 'tried', source), {
+    code: 1,
+    stderr: /umoci failed: .* tries again only after "atelier image update"/,
+  })
+})

@@ -12,7 +12,7 @@ import {
   type ServerImages,
   type WantedImage,
 } from './image-protocol.ts'
-import type { ImageTools } from './image-tools.ts'
+import { type ImageTools, UnfitImage } from './image-tools.ts'
 import { backoff } from '../../../system/backoff.ts'
 
 /** The wait after a failed download in ms. It doubles up to the second value. */
@@ -22,6 +22,8 @@ const MAX_RETRY_MS = 900_000
 const IN_USE = 75
 /** With less free space after a failure, the disk counts as full. */
 const MIN_FREE_BYTES = 2 ** 20
+
+const NO_RETRY = 'The node tries again only after "atelier image update".'
 
 const COMPLETE = /^sha256-[\da-f]{64}$/
 const UNFINISHED = '.unfinished-'
@@ -108,7 +110,7 @@ export class ImageCache implements ServerImages {
     try {
       await this.#inWorkspace(async (folder) => {
         await tools.fetch(image, { folder, signal: abort.signal }).catch((error: unknown) => {
-          // On a full disk, umoci may crash before it names the cause.
+          // On a full disk, a tool may crash before it names the cause.
           const { bavail, bsize } = statfsSync(folder)
           throw bavail * bsize < MIN_FREE_BYTES ? new Error('ENOSPC', { cause: error }) : error
         })
@@ -119,8 +121,11 @@ export class ImageCache implements ServerImages {
     } catch (error) {
       if (abort.signal.aborted) return
       const count = (this.#failures.get(requestKey(image))?.count ?? 0) + 1
-      const retryAt = this.#now() + backoff(count - 1, FIRST_RETRY_MS, MAX_RETRY_MS)
-      const problem = withFullDisk(errorMessage(error), directory)
+      const message = errorMessage(error)
+      const isFinal = error instanceof UnfitImage
+      const wait = isFinal ? Infinity : backoff(count - 1, FIRST_RETRY_MS, MAX_RETRY_MS)
+      const retryAt = this.#now() + wait
+      const problem = withFullDisk(isFinal ? `${message} ${NO_RETRY}` : message, directory)
       this.#failures.set(requestKey(image), { problem, count, retryAt })
       log.warn({ source, digest, problem }, 'Cannot fetch an image')
     } finally {

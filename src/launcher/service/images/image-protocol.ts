@@ -38,7 +38,7 @@ export const imageOrder = z.object({ wanted: z.array(wantedImage), kept: z.array
 
 export type ImageOrder = z.output<typeof imageOrder>
 
-/** Whether a server has an image. After a failure it waits, and then fetches the image again. */
+/** Whether a server has an image. After a failure it waits, and then fetches the image again if that can help. */
 export const imageStatus = z.object({
   state: z.enum(['ready', 'fetching', 'failed']),
   problem: z.string().max(1000).nullable().describe('Why the last attempt has failed.'),

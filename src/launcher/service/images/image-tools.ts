@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { mkdir, rm, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, rm, stat, statfs, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { arch } from 'node:process'
 import { z } from 'zod'
@@ -14,6 +14,11 @@ const RESOLVE_TIMEOUT = '10m'
 const COPY_TIMEOUT = '2h'
 const MAX_OUTPUT_BYTES = 8 * 1_048_576
 const MAX_MESSAGE_LENGTH = 600
+/** The failures of umoci that the server has caused, and not the image. */
+const OF_SERVER = /no space|quota|input\/output|memory|too many open|read-only/i
+
+/** An image that this server can never use, so that another download would not help. */
+export class UnfitImage extends Error {}
 
 const imageConfig = z.object({
   architecture: z.string(),
@@ -55,20 +60,22 @@ export class ImageTools {
       'inspect',
       '--raw',
       ...this.#login(),
-      source,
+      withoutIgnoredTag(source),
     ]
     return `sha256:${createHash('sha256')
       .update(await this.#skopeo(args, workspace))
       .digest('hex')}`
   }
 
-  /** Fills the workspace with the files of exactly this digest, and writes them to the disk. */
+  /** Fills the workspace with the files of exactly this digest, and writes them to the disk. Also throws `UnfitImage`. */
   async fetch({ source, digest }: WantedImage, workspace: Workspace): Promise<void> {
     const { folder } = workspace
     // A relative path, because both tools would read a colon in the folder's path as the beginning of the tag.
     const layout = 'layout:image'
     const pinned = pinnedSource(source, digest)
-    const copy = ['copy', '--quiet', '--remove-signatures', ...this.#login()]
+    // umoci 0.4 cannot unpack layers in zstd.
+    const format = '--dest-compress-format=gzip'
+    const copy = ['copy', '--quiet', '--remove-signatures', format, ...this.#login()]
     await this.#skopeo(
       [`--command-timeout=${COPY_TIMEOUT}`, ...copy, pinned ?? source, `oci:${layout}`],
       workspace,
@@ -80,16 +87,24 @@ export class ImageTools {
     const { architecture, config } = imageConfig.parse(JSON.parse(json.toString()))
     const own = arch === 'x64' ? 'amd64' : arch
     if (architecture !== own)
-      throw new Error(`The image is for the processor ${architecture}, but the server has ${own}.`)
-    // With --rootless, umoci creates no devices, and no files of a uid that a person has on this server.
-    await this.#run(
-      'umoci',
-      ['raw', 'unpack', '--rootless', '--image', layout, ROOT_FOLDER],
-      workspace,
-    )
+      throw new UnfitImage(
+        `The image is for the processor ${architecture}, but the server has ${own}.`,
+      )
+    await this.#unpack(layout, workspace)
     await writeFile(join(folder, VARIABLES_FILE), JSON.stringify(config?.Env ?? []))
     await Promise.all(['layout', 'tmp'].map((name) => rm(join(folder, name), { recursive: true })))
     await this.#run('sync', ['--file-system', '.'], workspace)
+  }
+
+  async #unpack(layout: string, workspace: Workspace): Promise<void> {
+    // With --rootless, umoci creates no devices, and no files of a uid that a person has on this server.
+    const args = ['raw', 'unpack', '--rootless', '--image', layout, ROOT_FOLDER]
+    await this.#run('umoci', args, workspace).catch(async (error: Error) => {
+      // On a full disk, umoci may remove its files and crash before it names the cause.
+      if (await lacksRoomToUnpack(workspace.folder)) throw new Error('ENOSPC', { cause: error })
+      const hasRefused = (error.cause as { code?: unknown }).code === 1
+      throw hasRefused && !OF_SERVER.test(error.message) ? new UnfitImage(error.message) : error
+    })
   }
 
   #login(): readonly string[] {
@@ -118,10 +133,24 @@ export class ImageTools {
     return new Promise((resolve, reject) => {
       execFile('/bin/sh', ['-c', script, 'sh', tool, ...args], options, (error, stdout, stderr) => {
         if (error === null) resolve(stdout)
-        else reject(new Error(toolMessage(tool, stderr.toString() || error.message)))
+        else
+          reject(new Error(toolMessage(tool, stderr.toString() || error.message), { cause: error }))
       })
     })
   }
+}
+
+/** Returns whether the disk has less free space than even the packed image takes. */
+async function lacksRoomToUnpack(folder: string): Promise<boolean> {
+  const blobs = join(folder, 'layout/blobs/sha256')
+  const files = await Promise.all((await readdir(blobs)).map((name) => stat(join(blobs, name))))
+  const { bavail, bsize } = await statfs(folder)
+  return bavail * bsize < files.reduce((sum, { size }) => sum + size, 0)
+}
+
+/** Drops the tag of `NAME:TAG@DIGEST`. Docker ignores that tag, and skopeo refuses it. */
+export function withoutIgnoredTag(source: string): string {
+  return source.startsWith('docker://') ? source.replace(/:[\w.-]+(?=@)/, '') : source
 }
 
 /** Returns the source that names this digest instead of its tag; undefined for a file, which has only one version. */
