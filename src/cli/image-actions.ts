@@ -62,8 +62,16 @@ export async function removeImage(
   name: string,
   options: ImageOptions,
 ): Promise<void> {
-  await (await connectImages(context, options)).remove(name)
-  print(context, options, { text: `${name}  removed`, json: { name, removed: true } })
+  const images = await connectImages(context, options)
+  const { schedules = [] } = (await images.list()).find((image) => image.name === name) ?? {}
+  await images.remove(name)
+  const rows = schedules.map((schedule) => [schedule.id, schedule.user, schedule.name])
+  const warning = [
+    'These schedules use the image. Their runs fail until you add it again, or their owners choose another one:',
+    textTable(['ID', 'USER', 'NAME'], rows),
+  ]
+  const text = [`${name}  removed`, ...(rows.length > 0 ? warning : [])].join('\n')
+  print(context, options, { text, json: { name, removed: true, schedules } })
 }
 
 /** Prints an image after all nodes have it. Throws a CommandFailure if a node has failed. */
@@ -76,7 +84,7 @@ async function report(
   const image = options.wait ? await awaitNodes(context, images, first) : first
   const lines = options.wait ? lackingLines(image) : []
   if (lines.length > 0) {
-    const next = `Users can choose ${image.name}, and these nodes keep trying. To follow them, run: ${ownCommand('image list')}`
+    const next = `Users can choose ${image.name}, and work waits if no node has it. To follow the nodes, run: ${ownCommand('image list')}`
     throw new CommandFailure('IMAGE_UNUSABLE', [...lines, next].join('\n'))
   }
   print(context, options, { text: `${image.name}  ${image.digest}`, json: image })

@@ -51,7 +51,10 @@ export interface StopOptions {
 export async function listSessions(context: CliContext, options: Options): Promise<void> {
   const items = await (await ownSessions(context, options)).list()
   const hasIds = items.some(({ clusterJobId }) => clusterJobId !== undefined)
+  const hasImages = items.some((session) => session.options?.image != null)
   const headings = ['ID', 'NAME', 'IDE', 'STATE', 'SINCE', 'STOPS IN']
+  if (hasIds) headings.push('CLUSTER')
+  if (hasImages) headings.push('IMAGE')
   const rows = items.map((session) => [
     session.id,
     session.name ?? '',
@@ -60,12 +63,13 @@ export async function listSessions(context: CliContext, options: Options): Promi
     formatTime(session.stateAt),
     stopsIn(session),
     ...(hasIds ? [clusterText(session)] : []),
+    ...(hasImages ? [session.options?.image ?? ''] : []),
     `${maintenanceText(session)} ${session.waitsFor ?? session.reason ?? ''}`.trim(),
   ])
   const text =
     rows.length === 0
       ? `You have no sessions. Start one with: ${ownCommand('session start jupyterlab')}`
-      : textTable([...headings, ...(hasIds ? ['CLUSTER'] : []), 'REASON'], rows)
+      : textTable([...headings, 'REASON'], rows)
   print(context, options, { text, json: { items } })
 }
 

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import type { ScheduleChoices } from '../../jobs/schedules/image-schedules.ts'
 import type { SiteImage, SiteImages } from '../../images/site-images.ts'
 import {
   imageName,
@@ -21,7 +22,7 @@ const imageResponse = z
           state: z
             .enum([...imageStatus.shape.state.options, 'unknown'])
             .describe(
-              'After a failure, the node tries again. It is unknown until the node reports.',
+              'After a failure, the node tries again, unless the image itself is unfit. It is unknown until the node reports.',
             ),
           problem: imageStatus.shape.problem,
         }),
@@ -29,6 +30,14 @@ const imageResponse = z
       .describe('Whether each online node has this version.'),
   })
   .meta({ id: 'Image', description: 'A container image on the servers of the nodes.' })
+
+const listedImage = imageResponse.extend({
+  schedules: z
+    .array(z.object({ id: z.string(), name: z.string(), user: z.string() }))
+    .describe(
+      'The schedules whose runs use it, also through a profile. They fail after its removal.',
+    ),
+})
 
 const params = { name: z.string() }
 const source = imageSource.describe(
@@ -42,7 +51,7 @@ const listImages = {
   path: '/images',
   summary: 'List the images, and which nodes have them',
   responses: {
-    200: { description: 'The images.', body: z.object({ items: z.array(imageResponse) }) },
+    200: { description: 'The images.', body: z.object({ items: z.array(listedImage) }) },
   },
 } as const
 
@@ -82,14 +91,21 @@ const removeImage = {
   responses: { 204: { description: 'Running work keeps the image, and waiting work fails.' } },
 } as const
 
-export function imageRoutes(
-  api: Api,
-  { images }: { readonly images: Pick<SiteImages, 'list' | 'add' | 'update' | 'remove'> },
-): void {
-  api.add('admin', listImages, async () => ({
-    status: 200,
-    body: { items: (await images.list()).map(imageJson) },
-  }))
+interface ImageRoutesDeps {
+  readonly images: Pick<SiteImages, 'list' | 'add' | 'update' | 'remove'>
+  /** Reads the schedules, and returns a function that finds those of an image. */
+  readonly readSchedules: () => Promise<(image: string) => readonly ScheduleChoices[]>
+}
+
+export function imageRoutes(api: Api, { images, readSchedules }: ImageRoutesDeps): void {
+  api.add('admin', listImages, async () => {
+    const [all, schedulesOf] = await Promise.all([images.list(), readSchedules()])
+    const items = all.map((image) => ({
+      ...imageJson(image),
+      schedules: schedulesOf(image.name).map(({ id, name, user }) => ({ id, name, user })),
+    }))
+    return { status: 200, body: { items } }
+  })
 
   api.add('admin', addImage, async ({ body }) => ({
     status: 201,

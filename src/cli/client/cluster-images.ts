@@ -10,6 +10,8 @@ const imageBody = z.looseObject({
   nodes: z.array(
     z.looseObject({ name: z.string(), state: z.string(), problem: z.string().nullable() }),
   ),
+  /** Only the list has them. */
+  schedules: z.array(z.object({ id: z.string(), name: z.string(), user: z.string() })).optional(),
 })
 
 export type ClusterImage = z.infer<typeof imageBody>

@@ -25,6 +25,7 @@ import { desktops } from './server/desktops.ts'
 import { disk } from './server/disk.ts'
 import { gpus } from './server/gpus.ts'
 import { ides } from './server/ides.ts'
+import { imageBinds } from './server/image-binds.ts'
 import { memory } from './server/memory.ts'
 import { nodeVersion } from './server/node-version.ts'
 import { ports } from './server/ports.ts'
@@ -37,6 +38,7 @@ import { limits } from './sessions/limits.ts'
 import { longConnections } from './sessions/long-connections.ts'
 import { nodeAnswers } from './sessions/node-answers.ts'
 import { privatePorts } from './sessions/private-ports.ts'
+import { profileImages } from './sessions/profile-images.ts'
 import { publicUrl } from './sessions/public-url.ts'
 import { websocket } from './sessions/websocket.ts'
 import { slurmCommands } from './slurm/slurm-commands.ts'
@@ -77,6 +79,7 @@ export const SUITE: readonly Check[] = [
   rstudioService,
   desktops,
   gpus,
+  imageBinds,
   database,
   rights,
   hints,
@@ -116,6 +119,7 @@ export const SUITE: readonly Check[] = [
   nodeAnswers,
   launcher,
   limits,
+  profileImages,
   privatePorts,
   publicUrl,
   publicCertificate,

@@ -122,7 +122,12 @@ await t.test(
     const script = `#!/bin/sh\necho up; until [ -e gate ]; do sleep 0.2; done; cat /version; exit 7`
     const running = await bench.submit('held.sh', script, IN_IMAGE)
     await until(async () => (await bench.output(running)) === 'up\n')
-    t.equal((await imageCommand(first, 'remove', 'tools')).code, 0)
+    t.match(await imageCommand(first, 'remove', 'tools'), {
+      code: 0,
+      stdout: new RegExp(
+        `^tools  removed\\nThese schedules .*\\nID .*\\n\\w+ +${account.name} .*\\n$`,
+      ),
+    })
     await until(() => storedOn(first).length === 1)
     await first.kill()
     await first.change(BUILT_PROGRAM)

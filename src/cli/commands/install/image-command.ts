@@ -65,7 +65,7 @@ export function imageCommand(context: CliContext): Command {
   const remove = leaf('remove', {
     summary: 'withdraw an image',
     description:
-      'Withdraws all versions of an image. Running sessions and jobs continue, and waiting ones fail. Each node deletes the files when nothing uses them.',
+      'Withdraws all versions of an image, and lists the schedules that use it. Running sessions and jobs continue, and waiting ones fail. Each node deletes the files when nothing uses them.',
     examples: [['atelier image remove tidyverse', 'users cannot choose it any more']],
   })
     .addArgument(nameArgument)
