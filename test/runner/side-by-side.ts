@@ -1,6 +1,6 @@
 /** Tests that share one Kubernetes. Some of them kill its API server or fill its node. */
 const SHARES_KUBERNETES =
-  /^test\/long\/((chart|kubernetes(-helper|-load|-site)?)\/|kubernetes-jobs\/(?!jobs\.))/
+  /^test\/long\/((chart|kubernetes(-helper|-images|-load|-site)?)\/|kubernetes-jobs\/(?!jobs\.))/
 
 /**
  * The first two overload the machine on purpose. The others promise that no request fails, which holds only within the shipped

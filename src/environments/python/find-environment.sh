@@ -60,9 +60,9 @@ find_personal_environment() {
   if [ -n "$environment" ] && [ -x "$environment/bin/python3" ]; then return 0; fi
   for template in "$jupyter_build"/environments/python3*; do environment=$home/.virtualenvs/${template##*/}; done
   if has_template; then return 0; fi
-  # A host without Jupyter can still use an existing environment.
+  # A host without Jupyter can still use an existing environment. In a pod, it would hide the packages of the image.
   for environment in "$home"/.virtualenvs/python3*; do
-    if has_python; then return 0; fi
+    if [ -z "${ATELIER_IMAGE_LIBRARIES:-}" ] && has_python; then return 0; fi
   done
   environment=
 }

@@ -22,6 +22,8 @@ known_environments() {
 
 # Adds the environment $1 to the known ones, if the home directory is writable.
 note_environment() {
+  # The personal environment of an image works only there.
+  case "$1" in "${ATELIER_IMAGE_LIBRARIES:-/nonexistent}"/*) return 0 ;; esac
   set -- "$1" "$home/.local/state/atelier/environments"
   if grep -qsxF -e "$1" -- "$2"; then return 0; fi
   { mkdir -p -- "${2%/*}" && printf '%s\n' "$1" >>"$2"; } 2>/dev/null || :
@@ -64,8 +66,9 @@ has_kernel() {
   return 1
 }
 
-# Like has_kernel, but also finds an ipykernel that the environment inherits. That takes longer.
-can_run_kernel() { has_kernel "$1" || "$1/bin/python3" -I -c 'import ipykernel' 2>/dev/null; }
+# Like has_kernel, but also finds an ipykernel that the environment inherits or that `pip install --user` has added. That takes
+# longer. Python would import modules from the current folder, which may be untrusted.
+can_run_kernel() { has_kernel "$1" || (cd / && "$1/bin/python3" -c 'import ipykernel' 2>/dev/null </dev/null); }
 
 # Sets `kernel` to the name of the kernel for the environment $1. Notebooks store that name, so it must never change.
 kernel_name() {

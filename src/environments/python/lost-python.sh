@@ -25,6 +25,9 @@ has_lost_python() {
 
 is_in_container() { [ -n "${ATELIER_IN_CONTAINER:-}" ]; }
 
+# Returns whether the environment $1 is the one that the PATH of a container image has.
+is_image_python() { is_in_container && [ "$1" = "${ATELIER_SITE_PYTHON:-}" ] && [ "$1" != "${ATELIER_MIRRORED_BUILD:-}/kernel" ]; }
+
 # Returns whether `environment` is the server's Python in one of the site's images (container-python.sh), and sets `offer`.
 is_borrowed_python() {
   [ -n "${ATELIER_IMAGE:-}" ] && [ "$environment" = "${ATELIER_MIRRORED_BUILD:-}/kernel" ] || return 1

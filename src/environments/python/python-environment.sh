@@ -41,7 +41,9 @@ enter_environment() {
     fi
     if [ ! -x "$environment/bin/pip" ] || [ "${1:-}" = incomplete ]; then lend_pip; fi
   fi
-  export PATH="$environment/bin:$PATH"
+  # With /usr/bin in front, an image would lose its programs in /usr/local/bin.
+  if is_image_python "$environment" && [ "$(command -v python3)" = "$environment/bin/python3" ]; then :; else PATH=$environment/bin:$PATH; fi
+  export PATH
 }
 
 # Keeps the commands of the personal environment behind those of another one, because `pip install poetry` puts it there.

@@ -4,7 +4,7 @@
 # shellcheck disable=SC2154
 make_r_library() {
   root=$(R RHOME) && version=$(sed -n 's/^Version: //p' "$root/library/base/DESCRIPTION") || return 0
-  if [ -n "${ATELIER_IMAGE:-}" ]; then set -- "${R_LIBS_USER%/*}"; else set -- "$home"/R/*-library; fi
+  if [ -n "${ATELIER_IMAGE_LIBRARIES:-}" ]; then set -- "$ATELIER_IMAGE_LIBRARIES/R"; else set -- "$home"/R/*-library; fi
   for library; do
     if [ -d "$library/${version%.*}" ]; then return 0; fi
   done

@@ -33,7 +33,7 @@ find_notebook_environment() {
 }
 
 switch_environment() {
-  if [ -n "$ATELIER_ENVIRONMENT" ]; then
+  if [ -n "$ATELIER_ENVIRONMENT" ] && ! is_image_python "$ATELIER_ENVIRONMENT"; then
     case ":$PATH" in
       *":$ATELIER_ENVIRONMENT/bin:"*) PATH=${PATH%%"$ATELIER_ENVIRONMENT/bin:"*}${PATH#*"$ATELIER_ENVIRONMENT/bin:"} ;;
     esac

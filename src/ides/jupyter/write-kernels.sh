@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # The kernels of a Jupyter session. kernels.ts gives the values.
 # shellcheck disable=SC2154
+. "$ATELIER_RUNTIME/ides/jupyter/image-kernels.sh"
 
 # Sets `version` to that of the session's program $1 as in ` 3.11`, or to an empty text. Notebooks store the label of their
 # kernel, so a third number would change them after each update.
@@ -24,10 +25,11 @@ write_kernels() {
     printf '%s\n' "Python$version$origin" >"$share/kernels/python3/label"
     printf %s "${GIVEN_BEFORE_LABEL}Python$version$origin$GIVEN_AFTER_PYTHON_LABEL" >"$share/kernels/python3/kernel.json"
   fi
+  offer_image_kernels
   find_used_version R
   # Replaces the command of an installed kernel only. An R from conda has its kernel in its own environment.
   program=${GIVEN_R:-$r_program}
-  for place in /usr/local/share/jupyter /usr/share/jupyter "${program%/bin/R}/share/jupyter"; do
+  for place in /usr/local/share/jupyter /usr/share/jupyter "${program%/bin/R}/share/jupyter" "$image_share"; do
     if [ -d "$place/kernels/ir" ] && [ ! -e "$home/.local/share/jupyter/kernels/ir" ]; then
       printf %s "${GIVEN_BEFORE_LABEL}R$version$GIVEN_AFTER_R_LABEL" >"$share/kernels/ir/kernel.json"
     fi

@@ -2,6 +2,7 @@
 # Runs a notebook with the Python that runs Jupyter. The kernel runs in the user's environment. The chosen Python and R
 # replace the kernels that notebooks name. run-notebook.py reads the exported variables, and removes the runtime.
 . "$ATELIER_RUNTIME/jobs/scripts/job.sh"
+. "$ATELIER_RUNTIME/ides/jupyter/image-kernels.sh"
 . "$ATELIER_RUNTIME/jobs/scripts/first-line.sh"
 . "$ATELIER_RUNTIME/jobs/scripts/prepare-r.sh"
 . "$ATELIER_RUNTIME/jobs/scripts/quarto-project.sh"
@@ -16,6 +17,7 @@ if [ -z "$python" ]; then
 fi
 enter_job_environment "$text" kernel
 prepare_r
+offer_image_kernels
 
 # Looks the programs up in PATH, where the job's own commands load their modules.
 if [ -n "$GIVEN_PYTHON" ]; then

@@ -405,7 +405,10 @@ def execute(path, text, prefix):
     kernels = Kernels(config=config)
     kernel_name = kernels.choose(notebook)
     if kernel_name == "python3" and MISSING:
-        fail(f"The environment {MISSING} has no ipykernel. The dialog for a new job offers to add it.")
+        advice = "The dialog for a new job offers to add it."
+        if "ATELIER_IMAGE_LIBRARIES" in os.environ:
+            advice = "To add it, run in a session with this image: pip install ipykernel"
+        fail(f"The environment {MISSING} has no ipykernel. {advice}")
     target, mask = target_of(path, prefix)
     os.environ["ATELIER_RESULT"] = re.sub(r"\.ipynb$", "", target)
     client = Client(

@@ -90,6 +90,23 @@ t.test('each line without an effect is reported, and the others apply', needs('r
   })
 })
 
+t.test('a stand-in with the words of current RStudio reports an unknown key', async (t) => {
+  const script = `#!/bin/sh
+echo '--test-config is deprecated' >&2
+if grep -q unknown "\${2#*=}"; then echo '[FAIL] Config file: unrecognized option(s):'; exit 1; fi
+echo '[PASS] Config file: no unrecognized options found'
+! grep -q wrong "\${2#*=}"`
+  const rsession = join(await folderWith(t, { rsession: script }), 'rsession')
+  fs.chmodSync(rsession, 0o755)
+  t.strictSame(await check(t, 'unknown=1\ncopilot-enabled=wrong\nr-libs-user=a', { rsession }), {
+    values: { 'r-libs-user': 'a' },
+    messages: [
+      'RStudio ignores unknown in line 1 of SITE/rsession.conf, because this version does not know the key.',
+      'RStudio ignores copilot-enabled in line 2 of SITE/rsession.conf, because the value is invalid.',
+    ],
+  })
+})
+
 t.test('a ban stays if rsession cannot check the file', async (t) => {
   const { values, messages } = await check(t, 'copilot-enabled=0', { rsession: '/bin/false' })
   t.strictSame(values, { 'copilot-enabled': '0' })
@@ -117,7 +134,10 @@ t.test("in an image, the host's keys win, except for the library", needs('r'), a
     "RStudio ignores copilot-enabled in line 1 of the image's SITE/rsession.conf, because line 1 of the host's /etc/rstudio/rsession.conf sets it too.",
     "RStudio ignores r-libs-user in line 2 of the host's /etc/rstudio/rsession.conf, because the host's packages may not fit the image.",
   ])
-  const local = await check(t, ofImage, { hostRoot, variables: { ATELIER_IMAGE: 'tidyverse' } })
+  const local = await check(t, ofImage, {
+    hostRoot,
+    variables: { ATELIER_IMAGE_LIBRARIES: '/own' },
+  })
   t.strictSame(local.values, merged)
 })
 

@@ -92,10 +92,15 @@ export async function smallImage(
 }
 
 /** Runs `atelier image` with these arguments on the server of a node. */
-export function imageCommand({ directory, address }: TestNode, ...args: readonly string[]) {
+export function imageCommand(node: TestNode, ...args: readonly string[]) {
+  return nodeCommand(node, 'image', ...args)
+}
+
+/** Runs `atelier` with these arguments on the server of a node. */
+export function nodeCommand({ directory, address }: TestNode, ...args: readonly string[]) {
   const port = `server.port=${new URL(address).port}`
   const node = ['--config', join(directory, 'atelier.toml'), '--set', port]
-  return new TestCli({ directory }).run('image', ...args, ...node)
+  return new TestCli({ directory }).run(...args, ...node)
 }
 
 /** Returns the digests of the images on a node's server, and the names of unfinished folders. */

@@ -26,6 +26,8 @@ export interface SlurmSite {
   readonly slurm: SlurmCluster
   /** Returns the setting of Atelier for a Launcher cluster at this site, with more lines in its plugin's file. */
   readonly cluster: (name: string, ...lines: readonly string[]) => string
+  /** Like `cluster`, but returns only the table of the cluster. */
+  readonly table: (name: string, ...lines: readonly string[]) => object
 }
 
 /** Starts the site, and stops it when the test ends. Needs root. */
@@ -33,12 +35,18 @@ export async function startSite(t: Test): Promise<SlurmSite> {
   const directory = shortDirectory(t)
   const slurm = await startSlurm(t, undefined, undefined, placePrograms(directory))
   const common = [`slurm-conf=${slurm.conf}`, 'poll-interval-seconds=0.5', ...SITE_SETTINGS]
-  const cluster = (name: string, ...lines: readonly string[]) => {
+  const table = (name: string, ...lines: readonly string[]) => {
     const file = join(directory, `${name}.conf`)
-    writeFileSync(file, [...common, ...lines, ''].join('\n'))
-    return `launcher.clusters.${name}={ type = "slurm", config_file = "${file}", agent_ports = "${PORTS}" }`
+    const keys = new Set(lines.map((line) => line.split('=')[0]))
+    const defaults = common.filter((line) => !keys.has(line.split('=')[0]))
+    writeFileSync(file, [...defaults, ...lines, ''].join('\n'))
+    return { type: 'slurm', config_file: file, agent_ports: PORTS }
   }
-  return { slurm, cluster }
+  const cluster = (name: string, ...lines: readonly string[]) => {
+    const keys = Object.entries(table(name, ...lines)).map(([key, value]) => `${key} = "${value}"`)
+    return `launcher.clusters.${name}={ ${keys.join(', ')} }`
+  }
+  return { slurm, cluster, table }
 }
 
 /** Returns a folder with Slurm's programs. Its slurmd has the site's /etc/profile.d, which the rest of this machine does not see. */

@@ -80,12 +80,8 @@ interface PluginOptions extends PluginFlags, LoginFlags {
 
 async function runPlugin(context: CliContext, options: PluginOptions): Promise<void> {
   const { runLocalPlugin } = await import('../../../launcher/plugins/local/plugin.ts')
-  const { imagesDirectory: directory, imageBind: binds = [], idesDirectory } = options
-  const programs = [
-    context.execPath,
-    installationOf(context.script),
-    ...(idesDirectory ? [idesDirectory] : []),
-  ]
+  const { imagesDirectory: directory, imageBind: binds = [], idesDirectory: ides } = options
+  const programs = [context.execPath, installationOf(context.script)]
   const path = context.environment['PATH']
   await runLocalPlugin({
     ...pluginDeps(context, 'local', options),
@@ -94,7 +90,7 @@ async function runPlugin(context: CliContext, options: PluginOptions): Promise<v
     unitCgroupFile: options.unitCgroupFile,
     gpus: options.gpus,
     nvidiaSmi: options.nvidiaSmi,
-    images: directory === undefined ? undefined : { directory, binds, programs, path },
+    images: directory === undefined ? undefined : { directory, binds, programs, ides, path },
     login: toLogin(options, context.execPath),
   })
 }

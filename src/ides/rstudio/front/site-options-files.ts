@@ -34,16 +34,14 @@ export function siteConfig(environment: Environment): string {
  */
 export function readSiteOptions(environment: Environment, hostRoot: string): readonly SiteOption[] {
   const file = join(siteConfig(environment), NAME)
-  if (hostRoot === '') return readOptions(file, file)
+  const own = readOptions(file, hostRoot === '' ? file : `the image's ${file}`)
+  const options = environment['ATELIER_IMAGE_LIBRARIES']
+    ? withoutLibrary(own, 'Atelier keeps a library for each image')
+    : own
+  if (hostRoot === '') return options
   const hostFile = join(STANDARD_CONFIG, NAME)
-  const ofImage = readOptions(file, `the image's ${file}`)
   const ofHost = readOptions(resolveBelow(hostRoot, hostFile), `the host's ${hostFile}`)
-  return [
-    ...(environment['ATELIER_IMAGE']
-      ? withoutLibrary(ofImage, 'Atelier keeps a library for each image')
-      : ofImage),
-    ...withoutLibrary(ofHost, "the host's packages may not fit the image"),
-  ]
+  return [...options, ...withoutLibrary(ofHost, "the host's packages may not fit the image")]
 }
 
 function withoutLibrary(options: readonly SiteOption[], problem: string): readonly SiteOption[] {

@@ -1,7 +1,8 @@
 import type { Account } from '../../../system/accounts/accounts.ts'
 import { programText, withValues } from '../../../system/program-text.ts'
 import { AGENT_TAG, INSTALLATION, NODE_PROGRAM } from '../../service/job.ts'
-import type { SubmittedJob } from '../../service/plugin-requests.ts'
+import { isWorkbenchJob, type SubmittedJob } from '../../service/plugin-requests.ts'
+import { libraryName } from '../kit/images/library-name.ts'
 import { isVariableName, startValues } from '../kit/start/start-script.ts'
 import { submittedProgram } from '../kit/submitted-program.ts'
 import type { JobRecord } from '../kit/job-record.ts'
@@ -96,9 +97,12 @@ function startScript(deps: ProgramDeps): string {
   const mustWrite =
     isSession(submitted) && !isHelper(submitted) && homeWarning(settings, account) === undefined
   const names = submitted.environment.map(({ name }) => name)
+  const runsUserCode = (isSession(submitted) && !isHelper(submitted)) || isWorkbenchJob(submitted)
   return withValues(START_POD, {
     GIVEN_DIRECTORY: submitted.workingDirectory || account.home,
     GIVEN_IMAGE: choices.image,
+    GIVEN_LIBRARIES: runsUserCode ? libraryName(choices.image) : '',
+    GIVEN_HOOKS: hasEntrypoint(deps) ? '' : 'hooks',
     GIVEN_NODE: isSession(submitted) ? placesOf(deps)(NODE_PROGRAM) : '',
     GIVEN_NEW_HOME: createsHome(settings, account) ? account.home : '',
     GIVEN_WRITABLE: mustWrite ? account.home : '',

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Starts the job of a pod as all plugins do. The arguments are its command. pod-program.ts gives the values.
 . ../kit/start/start.sh
+. ../kit/images/prepare-image.sh
 . ./check-pod.sh
 
 # Gives the home $1 the files of the image's /etc/skel, as useradd does, unless it has any dot file.
@@ -29,5 +30,7 @@ for ATELIER_NAME in $GIVEN_VARIABLES; do
 done
 atelier_variables() { eval "$ATELIER_SUBMITTED"; }
 
+# Atelier's own image is made for the usual personal environment and R library.
+if [ -n "$GIVEN_LIBRARIES" ] && [ -z "${ATELIER_KIT:-}" ]; then atelier_prepare_image "$GIVEN_LIBRARIES" "$GIVEN_HOOKS"; fi
 atelier_start "$GIVEN_DIRECTORY"
 exec "$@"

@@ -39,6 +39,7 @@ fi
 if [ ! -e "$1" ] && ATELIER_LINE=$(atelier_explain_hidden_path "$1"); then atelier_refuse "$ATELIER_LINE"; fi
 atelier_require_directory "$1"
 printf 'prepared\n\n' >&3 2>/dev/null
+if [ -n "${ATELIER_IMAGE:-}" ]; then atelier_enter_image; fi
 atelier_start "$1"
 # The account creates the folder itself, because PAM may have given it another /tmp. Another of its jobs may have done so.
 if [ -z "${TMPDIR:-}" ]; then

@@ -1,12 +1,13 @@
 import { programText } from '../../../system/program-text.ts'
 import { AGENT_TAG, INSTALLATION, NODE_PROGRAM } from '../../service/job.ts'
 import { invalidRequest } from '../../service/plugin-error.ts'
-import type { SubmittedJob } from '../../service/plugin-requests.ts'
+import { isWorkbenchJob, type SubmittedJob } from '../../service/plugin-requests.ts'
+import { libraryName } from '../kit/images/library-name.ts'
 import { exeOrCommand } from '../kit/submitted-program.ts'
 import { imagePath } from './images.ts'
 
 const ENTER_CONTAINER = programText(new URL('scripts/enter-container.sh', import.meta.url))
-const RESTORE_VARIABLES = programText(new URL('scripts/restore-variables.sh', import.meta.url))
+const START_IN_CONTAINER = programText(new URL('scripts/start-in-container.sh', import.meta.url))
 
 /** How the compute nodes of a site are set up. */
 export interface Site {
@@ -53,6 +54,7 @@ export function programOf(
     ? [site.nodeProgram, site.installation].map((path) => `${path}:${path}:ro`)
     : []
   const names = hasProgram ? ownVariables(job).join(' ') : ''
+  const libraries = hasProgram && (isAgent || isWorkbenchJob(job)) ? libraryName(image) : ''
   return [
     '/bin/sh',
     '-c',
@@ -62,10 +64,11 @@ export function programOf(
     hasProgram ? 'exec' : 'run',
     site.idesDirectory ?? '',
     names,
+    libraries,
     ...(needsGpus ? ['--nv'] : []),
     ...[home, ...ours, ...site.containerBinds].flatMap((path) => ['--bind', path]),
     imagePath(image, site),
-    ...(names ? ['/bin/sh', '-c', RESTORE_VARIABLES, 'sh', names] : []),
+    ...(names || libraries ? ['/bin/sh', '-c', START_IN_CONTAINER, 'sh', names, libraries] : []),
     ...(hasProgram ? words : args),
   ]
 }

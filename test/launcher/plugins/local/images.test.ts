@@ -1,12 +1,15 @@
-import { execFileSync } from 'node:child_process'
+import { mkdirSync, realpathSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
 import t from 'tap'
 import { parseDriverLibraries } from '../../../../src/launcher/plugins/local/images/gpu-driver.ts'
 import {
   findJobImage,
   imageVariables,
 } from '../../../../src/launcher/plugins/local/images/job-image.ts'
+import { findLinkTargets } from '../../../../src/launcher/plugins/local/images/linked-paths.ts'
 import { outermost } from '../../../../src/launcher/plugins/local/images/runtime-config.ts'
 import { jobCommand, PLAIN_LOGIN } from '../../../../src/launcher/plugins/local/job-command.ts'
+import { dataDirectory } from '../../../fixtures/atelier.ts'
 
 t.test('a job takes the variables of its image, but not those of its own account', async (t) => {
   const entries = [
@@ -18,8 +21,7 @@ t.test('a job takes the variables of its image, but not those of its own account
     'ATELIER_TOKEN=x',
     'a.b=1',
   ]
-  const { ATELIER_IMAGE_CHOICES: _, ...variables } = imageVariables(entries, false)
-  t.strictSame(variables, {
+  t.strictSame(imageVariables(entries, false), {
     PATH: '/opt/conda/bin',
     A: 'b=c',
     ATELIER_HOST_ROOT: '/.atelier-host',
@@ -44,21 +46,19 @@ t.test(
   },
 )
 
-t.test(
-  "after the startup files, the image's own choice of an environment counts again",
-  async (t) => {
-    const { ATELIER_IMAGE_CHOICES: choices } = imageVariables(
-      ["VIRTUAL_ENV=/opt/it's $here"],
-      false,
-    )
-    const env = { VIRTUAL_ENV: '/login', R_LIBS: '/login', ATELIER_IMAGE_LIBRARIES: '/own' }
-    const script = `${choices}; echo "$VIRTUAL_ENV <$R_LIBS> $R_LIBS_USER"`
-    t.equal(
-      execFileSync('/bin/sh', ['-c', script], { env, encoding: 'utf8' }),
-      "/opt/it's $here <> /own/R/%v\n",
-    )
-  },
-)
+t.test('an image shows where the links of the IDEs lead', async (t) => {
+  const folder = realpathSync(await dataDirectory(t))
+  for (const name of ['own/vscode', 'shared/build'])
+    mkdirSync(join(folder, name), { recursive: true })
+  symlinkSync('build', join(folder, 'shared/jupyter'))
+  symlinkSync('../shared/jupyter', join(folder, 'own/jupyter'))
+  symlinkSync('/nonexistent', join(folder, 'own/rstudio'))
+  t.strictSame(await findLinkTargets(join(folder, 'own')), [
+    join(folder, 'shared/jupyter'),
+    join(folder, 'shared/build'),
+  ])
+  t.strictSame(await findLinkTargets(join(folder, 'missing')), [])
+})
 
 t.test('a path below another one is not mounted again', async (t) => {
   const paths = ['/home/ada', '/home', '/homes', '/data/', '/data', '/data/..x']

@@ -2,13 +2,7 @@
 # The start of every job and session, on every plugin. It runs as the job's account, also in images that only have
 # BusyBox. A plugin's script includes this file, defines `atelier_variables`, which exports the submitted variables, and
 # calls `atelier_start`. Names have a prefix, because this shell gets the user's variables. start-script.ts gives the values.
-
-# Ends a job that cannot start. Descriptor 3, if it is open, takes the reason for the job's status.
-atelier_refuse() {
-  (printf '%s\n' "$1" >&3) 2>/dev/null
-  printf '%s\n' "$1" >&2
-  exit 126
-}
+. ./refuse.sh
 
 atelier_require_directory() {
   (cd -- "$1") 2>/dev/null || atelier_refuse "The directory $1 does not exist, or you have no access to it."

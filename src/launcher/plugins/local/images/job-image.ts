@@ -2,7 +2,6 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { findProgram } from '../../../../system/find-program.ts'
-import { shellQuote } from '../../../../system/shell-quote.ts'
 import {
   imageFolder,
   parseImageReference,
@@ -11,6 +10,7 @@ import {
 import { invalidRequest } from '../../../service/plugin-error.ts'
 import { isVariableName } from '../../kit/start/start-script.ts'
 import { findGpuDriver } from './gpu-driver.ts'
+import { findLinkTargets } from './linked-paths.ts'
 import { GPU_DRIVER, HOST_ROOT, SERVER_PATHS } from './runtime-config.ts'
 
 /** The name of the OCI runtime. runc would move the job to a cgroup of its own, and cannot keep the groups. */
@@ -19,21 +19,16 @@ export const RUNTIME = 'crun'
 const DEFAULT_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
 /** The variables that describe the image's own account or host. */
 const NOT_OF_IMAGE = /^(HOME|USER|LOGNAME|SHELL|HOSTNAME|PWD|ATELIER_.*)$/
-/** The variables that choose an installation of Python or R, or its packages. */
-const CHOICES =
-  'VIRTUAL_ENV CONDA_PREFIX CONDA_DEFAULT_ENV CONDA_SHLVL PYTHONHOME R_HOME R_LIBS R_LIBS_SITE'.split(
-    ' ',
-  )
-const USE_LIBRARIES =
-  'export PYTHONUSERBASE="$ATELIER_IMAGE_LIBRARIES/python" R_LIBS_USER="$ATELIER_IMAGE_LIBRARIES/R/%v"'
 
 /** Where the plugin finds images, and what they show of the server. */
 export interface ImageSettings {
   readonly directory: string
   /** The paths that images show beside the usual ones. A job does not start if one is missing. */
   readonly binds: readonly string[]
-  /** The paths of Atelier's own programs. The IDEs may not be installed yet. */
+  /** The paths of Atelier's own programs. */
   readonly programs: readonly string[]
+  /** The directory of the IDEs. It may not exist yet, or have links to a shared installation. */
+  readonly ides?: string | undefined
   /** The folders with the OCI runtime, like $PATH. */
   readonly path: string | undefined
 }
@@ -60,7 +55,10 @@ export async function findJobImage(reference: string, settings: ImageSettings): 
   if (runtime === undefined) throw invalidRequest(`This server needs ${RUNTIME} to run images.`)
   const entries = JSON.parse(readFileSync(join(folder, VARIABLES_FILE), 'utf8'))
   const driverFiles = await findGpuDriver(settings.path)
-  const present = [...SERVER_PATHS, ...settings.programs].filter((path) => existsSync(path))
+  const ides = settings.ides ? [settings.ides, ...(await findLinkTargets(settings.ides))] : []
+  const present = [...SERVER_PATHS, ...settings.programs, ...ides].filter((path) =>
+    existsSync(path),
+  )
   return {
     name,
     folder,
@@ -93,15 +91,5 @@ export function imageVariables(
     PATH: hasGpuDriver ? `${path}:${GPU_DRIVER}` : path,
     ...(hasGpuDriver && { LD_LIBRARY_PATH: libraries ? `${libraries}:${GPU_DRIVER}` : GPU_DRIVER }),
     ATELIER_HOST_ROOT: HOST_ROOT,
-    ATELIER_IMAGE_CHOICES: choiceCommands(variables),
   }
-}
-
-/** Returns the shell commands that choose the image's Python and R again, after the startup files of a login or a terminal. */
-function choiceCommands(variables: Readonly<Record<string, string>>): string {
-  const commands = CHOICES.map((name) => {
-    const value = variables[name]
-    return value === undefined ? `unset ${name}` : `export ${name}=${shellQuote(value)}`
-  })
-  return [...commands, USE_LIBRARIES].join('; ')
 }

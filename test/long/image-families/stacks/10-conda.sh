@@ -1,0 +1,4 @@
+# shellcheck shell=bash
+# Activates conda's base environment.
+activation=$(conda shell.bash hook)
+eval "$activation"
