@@ -9,10 +9,13 @@
 . "$ATELIER_RUNTIME/jobs/scripts/reader-files.sh"
 . "$ATELIER_RUNTIME/jobs/scripts/results-folder.sh"
 
-[ -x "$GIVEN_JUPYTER" ] || give_up 127 "Jupyter is not installed on this server: there is no $GIVEN_JUPYTER"
+# The Jupyter of a pod's image is found by its name.
+jupyter=$(command -v "$GIVEN_JUPYTER") || jupyter=
+[ -x "$jupyter" ] || give_up 127 "Jupyter is not installed on this server: there is no $GIVEN_JUPYTER"
 python=${jupyter_python:-$GIVEN_JUPYTER_PYTHON}
 if [ -z "$python" ]; then
-  read_first_line "$GIVEN_JUPYTER"
+  read_first_line "$jupyter"
+  if [ "${program##*/}" = env ]; then program=$(command -v "$argument") || program=; fi
   python=${program:-python3}
 fi
 enter_job_environment "$text" kernel

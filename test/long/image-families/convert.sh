@@ -11,6 +11,6 @@ rm -rf apptainer.new
 mkdir -p apptainer.new/.temporary
 for name in rocker stacks pytorch; do
   PATH=$cache/slurm-site/tools/bin:$PATH APPTAINER_TMPDIR=$PWD/apptainer.new/.temporary \
-    apptainer --silent build --disable-cache --sandbox "apptainer.new/$name" "oci:$name/layout:1"
+    apptainer --silent build --disable-cache --sandbox "apptainer.new/$name" "oci:$name/layout"
 done
 mv apptainer.new apptainer

@@ -141,6 +141,7 @@ async function openKernels(t: Test, family: Family, { bench, choice }: Place): P
 }
 
 function parseProbe(output: string): ReadonlyMap<string, string> {
-  const lines = output.matchAll(/^((?:found )?\w+)=(.*)$/gm)
+  // Apptainer appends its folder for the drivers of GPUs to LD_LIBRARY_PATH.
+  const lines = output.replace(':/.singularity.d/libs', '').matchAll(/^((?:found )?\w+)=(.*)$/gm)
   return new Map([...lines].map(([, name = '', value = '']) => [name, value]))
 }

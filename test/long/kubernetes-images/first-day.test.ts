@@ -34,6 +34,7 @@ await containerd('tag', '--force', nameOf(stacks), PUBLISHED)
 t.teardown(() => containerd('remove', PUBLISHED))
 
 const { bench } = await startUser(t, {
+  ides: { in_images: ['jupyterlab'] },
   launcher: { clusters: { pods: { type: 'kubernetes', config_file: configFile } } },
 })
 const images = [

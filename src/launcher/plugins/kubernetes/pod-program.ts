@@ -49,7 +49,8 @@ export function podProgram(deps: ProgramDeps) {
     ],
     volumeMounts: [
       ...(bringsPrograms(deps) ? [{ name: 'programs', mountPath: PROGRAMS }] : []),
-      ...(hasInput ? [{ name: 'input', mountPath: INPUT, readOnly: true }] : []),
+      // The Secret is deleted when the container starts. Without subPath, the file would go while an entrypoint still runs.
+      ...(hasInput ? [{ name: 'input', mountPath: INPUT, subPath: 'stdin', readOnly: true }] : []),
       ...files.map(({ path, name }) => ({
         name: 'account',
         mountPath: path,
@@ -107,7 +108,7 @@ function startScript(deps: ProgramDeps): string {
     GIVEN_NEW_HOME: createsHome(settings, account) ? account.home : '',
     GIVEN_WRITABLE: mustWrite ? account.home : '',
     GIVEN_ADVICE: settings.home_volume ? VOLUME_ADVICE : SHARED_ADVICE,
-    GIVEN_INPUT: submitted.stdin === '' ? '' : `${INPUT}/stdin`,
+    GIVEN_INPUT: submitted.stdin === '' ? '' : INPUT,
     GIVEN_VARIABLES: names.filter(isVariableName).join(' '),
     ...startValues({ keepsPath: true }),
   })
