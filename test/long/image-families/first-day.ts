@@ -26,7 +26,7 @@ const PROBE = 'env; echo "found R=$(command -v R)"; echo "found tac=$(command -v
 /** Starts a node with these settings. Its user has a home in which pip and R find the packages of install.sh. */
 export async function startUser(
   t: Test,
-  settings: Record<string, object>,
+  settings: Record<string, Record<string, unknown>>,
 ): Promise<{ bench: Workbench; node: TestNode }> {
   const account = await makeAccount(t)
   const cluster = await startTestCluster(t, { nodes: 1, account: account.name, settings })

@@ -34,6 +34,6 @@ t.test('the doctor names a profile whose image its cluster lacks', async (t) => 
     ['r.sif', 'Local'],
   ]) {
     const finding = await find(`profiles.a.image=${image}`, `profiles.a.cluster=${cluster}`)
-    t.equal(finding.result, 'failed', cluster)
+    t.equal(finding.result, 'failed', `${image} in ${cluster}`)
   }
 })

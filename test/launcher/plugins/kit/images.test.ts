@@ -25,7 +25,8 @@ async function inImage(t: Test, files: Record<string, string>, script: string, v
   const result = await execa('/bin/sh', ['-c', program], { env, extendEnv: false, reject: false })
   const libraries = join(folder, '.local/share/atelier/images/x')
   const short = (text: string) => text.replaceAll(libraries, 'OWN').replaceAll(folder, '')
-  return { ...result, libraries, stdout: short(result.stdout), stderr: short(result.stderr) }
+  const { exitCode, stdout, stderr } = result
+  return { exitCode, libraries, stdout: short(stdout), stderr: short(stderr) }
 }
 
 t.test('hooks run in order, and change variables but not the standard output', async (t) => {
