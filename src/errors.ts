@@ -114,6 +114,22 @@ export const ERRORS = {
     message: 'Another change was faster. Read the current state and repeat your change.',
   },
   TEAM_NOT_FOUND: { status: 404, message: 'This team does not exist, or you are not a member.' },
+  PUBLICATION_NOT_FOUND: {
+    status: 404,
+    message:
+      'This publication does not exist, or is not open for you. Ask the person who gave you its link.',
+  },
+  PUBLICATION_CLOSED: { status: 403, message: 'This publication is closed.' },
+  PUBLICATION_EXISTS: { status: 409, message: 'You have a publication with this name already.' },
+  PUBLISHING_NOT_ALLOWED: {
+    status: 403,
+    message: 'Your administrator does not allow you to publish.',
+  },
+  APP_ASLEEP: {
+    status: 503,
+    message: 'This app does not run at the moment. Reload its page to start it.',
+  },
+  ONLY_READING: { status: 403, message: 'You can only open publications on this server.' },
   TEAM_REFUSED: { status: 403, message: 'Your role in this team does not allow this.' },
   TEAM_EXISTS: { status: 409, message: 'A team folder has this name already. Choose another.' },
   TEAM_FOLDER: { status: 409, message: 'The file system does not allow this for the team folder.' },

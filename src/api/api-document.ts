@@ -18,6 +18,7 @@ const TAGS = [
     'jobs job-choices sweeps schedules schedule-paths webhook-secret mail',
   ],
   ['Files', 'The files of your account, and team folders.', 'files teams'],
+  ['Publications', 'Documents and apps at lasting addresses.', 'publications'],
   [
     'Account',
     'Signing in, the terms of use, and the API tokens.',

@@ -132,10 +132,9 @@ export class Api {
     const readBody = operation.readBody ?? this.#deps.readBody
     // Signing in and out needs neither database nor Launcher, and must take effect on the node that
     // gets the request.
-    const mayFallBack = scope !== null && operation.atHolder === undefined
-    const beforeBody = mayFallBack ? [atFallbackNode, readBody] : [readBody]
+    const beforeBody = scope === null ? [readBody] : [atFallbackNode, readBody]
     // Nodes forward small bodies only, so a client repeats an upload that this node cannot store.
-    const first = operation.upload === undefined ? beforeBody : []
+    const first = operation.upload === undefined && !operation.atHolder ? beforeBody : []
     const before =
       scope === null
         ? []
@@ -143,7 +142,8 @@ export class Api {
     if (operation.administrators) before.push(administratorsOnly)
     if (operation.ownPagesOnly) before.push(ownPagesOnly)
     if (operation.needsTerms) before.push(withTerms(this.#deps))
-    if (operation.atHolder) before.push(operation.atHolder === 'job' ? atJobsNode : atHolder)
+    if (operation.atHolder)
+      before.push(operation.atHolder === 'job' ? atJobsNode : atHolder, readBody)
     if (operation.forward) first.unshift(operation.forward)
     this.#router.register(path, [operation.method], [...first, ...before, handle])
   }
@@ -151,10 +151,11 @@ export class Api {
 
 function allowed(
   scope: Scope,
-  { right, fromSessions, fromJobs }: RequestShape,
+  { right, fromSessions, fromJobs, forReaders }: RequestShape,
 ): Middleware<SignedIn> {
   return async (ctx, next) => {
-    const { session, job, scopes } = ctx.state
+    const { session, job, scopes, onlyReads } = ctx.state
+    if (onlyReads && !forReaders) throw new AtelierError('ONLY_READING')
     const isExempt = (fromSessions && session !== null) || (fromJobs && job !== undefined)
     if (!isExempt) requireScope(scopes, scope)
     ctx.state.right = right

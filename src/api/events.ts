@@ -4,7 +4,7 @@ import type { RunningJobs } from '../jobs/running-jobs.ts'
 import type { WorkbenchJob } from '../jobs/workbench-job.ts'
 import type { NodeNews } from '../nodes/nodes.ts'
 import type { SessionCache } from '../sessions/session-cache.ts'
-import { type Session } from '../sessions/session.ts'
+import { isAsleep, type Session } from '../sessions/session.ts'
 import { isFinal } from '../placement/session-state.ts'
 import type { SessionReports } from '../sessions/session-reports.ts'
 import type { Api } from './api.ts'
@@ -71,6 +71,7 @@ export function eventRoutes(api: Api, deps: EventDeps): void {
   api.addStream('read', followEvents, ({ user }) => (stream) => {
     const changed = (session: Session) => {
       if (session.user !== user) return
+      if (isAsleep(session)) return removed(session)
       const send = () => stream.send('session', sessionJson(session, extras))
       const { outlook } = extras
       if (outlook === undefined || session.cluster === null || isFinal(session.state)) return send()

@@ -57,6 +57,8 @@ export interface RequestShape {
   readonly ownPagesOnly?: true
   /** True if the token of a session may use it, although that token lacks the scope. */
   readonly fromSessions?: true
+  /** True if users may use it who can only open publications. */
+  readonly forReaders?: true
   /** True if the token of a job may use it, which otherwise only reads. */
   readonly fromJobs?: true
   /**

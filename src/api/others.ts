@@ -29,8 +29,9 @@ const EVERYBODY: Reach = {
 export function withRoles(deps: RoleDeps, signedIn: Middleware<SignedIn>): Middleware<SignedIn> {
   return (ctx, next) =>
     signedIn(ctx, async () => {
-      const { user, role, mayUsePower } = ctx.state
-      if (role === 'user' && mayUsePower) ctx.state.roles = await deps.roles.heldBy(user)
+      const { user, role, mayUsePower, onlyReads } = ctx.state
+      if (role === 'user' && mayUsePower && !onlyReads)
+        ctx.state.roles = await deps.roles.heldBy(user)
       await next()
     })
 }

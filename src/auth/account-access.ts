@@ -50,7 +50,8 @@ export interface RoleRules {
 /** Whether a user has access, and with which role. */
 export type AccountAdmission =
   | { readonly admitted: true; readonly role: Role }
-  | { readonly admitted: false; readonly why: string }
+  /** With `mayRead`, the user can sign in, but only to open publications. */
+  | { readonly admitted: false; readonly why: string; readonly mayRead?: true }
 
 /** Applies the rules to an account; undefined means that the account does not exist. */
 export function evaluateAccount(

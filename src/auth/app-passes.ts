@@ -17,6 +17,20 @@ export const signInSchema = z.strictObject({
   end: z.number(),
 })
 
+/** Returns only those fields of a sign-in that a pass has. */
+export function plainSignIn({
+  id,
+  user,
+  at,
+  renewedAt,
+  end,
+}: SignIn): z.output<typeof signInSchema> {
+  return { id, user, at, renewedAt, end }
+}
+
+/** What has an address of its own: the web app of a session, or a published app. */
+export type AppSite = WebApp | { readonly publication: string }
+
 const passSchema = z.strictObject({
   /** The app for which it is valid. */
   app: z.string(),
@@ -91,11 +105,10 @@ export class AppCookie {
   }
 
   /** Returns the Set-Cookie header for the address of this app. `secure` says whether the browser uses TLS. */
-  seal(app: WebApp, { signIn, home }: AppPass, secure: boolean): string {
-    const { id, user, at, renewedAt, end } = signIn
+  seal(app: AppSite, { signIn, home }: AppPass, secure: boolean): string {
     const value = this.#sealed.seal({
       app: nameOf(app),
-      signIn: { id, user, at, renewedAt, end },
+      signIn: plainSignIn(signIn),
       home,
     })
     return stringifySetCookie({
@@ -105,7 +118,7 @@ export class AppCookie {
       sameSite: 'lax',
       path: '/',
       secure,
-      maxAge: Math.max(1, Math.ceil((end - Date.now()) / 1000)),
+      maxAge: Math.max(1, Math.ceil((signIn.end - Date.now()) / 1000)),
     })
   }
 
@@ -113,7 +126,7 @@ export class AppCookie {
    * Returns the access from the cookie in these headers; undefined without a valid cookie for this
    * app. The caller must check whether the sign-in is still valid.
    */
-  open(headers: IncomingHttpHeaders, app: WebApp, secure: boolean): AppPass | undefined {
+  open(headers: IncomingHttpHeaders, app: AppSite, secure: boolean): AppPass | undefined {
     // Pages of other apps can set cookies for a common parent domain, but none with this prefix.
     for (const value of cookieValues(headers, this.#nameFor(secure))) {
       const pass = this.#sealed.open(value)
@@ -157,11 +170,10 @@ export class AppCodes {
   }
 
   /** Returns a new code, which leads to this path of the app. */
-  create(app: WebApp, { signIn, home }: AppPass, path: string): string {
-    const { id, user, at, renewedAt, end } = signIn
+  create(app: AppSite, { signIn, home }: AppPass, path: string): string {
     return this.#sealed.seal({
       app: nameOf(app),
-      signIn: { id, user, at, renewedAt, end },
+      signIn: plainSignIn(signIn),
       home,
       nonce: randomBytes(16).toString('base64url'),
       until: this.#now() + CODE_MS,
@@ -170,7 +182,7 @@ export class AppCodes {
   }
 
   /** Uses a code. Returns undefined if it is not for this app. Throws DATABASE_UNAVAILABLE. */
-  async redeem(code: string, app: WebApp): Promise<RedeemedCode | undefined> {
+  async redeem(code: string, app: AppSite): Promise<RedeemedCode | undefined> {
     const opened = this.#sealed.open(code)
     if (opened?.app !== nameOf(app)) return undefined
     const { nonce, until, path, signIn, home } = opened
@@ -179,6 +191,6 @@ export class AppCodes {
   }
 }
 
-function nameOf({ id, port }: WebApp): string {
-  return `${port}--${id}`
+function nameOf(app: AppSite): string {
+  return 'publication' in app ? `publication ${app.publication}` : `${app.port}--${app.id}`
 }

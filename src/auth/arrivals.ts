@@ -48,6 +48,8 @@ interface ArrivalDeps {
   readonly requireAccount: (user: string) => Promise<void>
   readonly firstAccounts: Pick<FirstAccounts, 'provide'> &
     Partial<Pick<AssigningSignIn, 'requireOwn'>>
+  /** Returns whether these groups of the provider admit a user only to read, so that the user needs no account. */
+  readonly onlyReads?: (groups: readonly string[]) => boolean
   /** Returns whether Atelier has created this account. Missing without `accounts.uids`. */
   readonly isAssigned?: ((name: string) => Promise<boolean>) | undefined
   /** Returns the user for a name of the provider or proxy, which may differ from that of the account. */
@@ -145,8 +147,10 @@ export class Arrivals {
       if (bound.isTakenOver) await signIns.signOutEverywhere(user)
       await claims.save(proof.identity)
       users.apply([bound.user])
-      await this.#deps.firstAccounts.provide(user, arrival, proof)
-      await requireAccount(user)
+      if (!this.#deps.onlyReads?.(proof.identity.groups)) {
+        await this.#deps.firstAccounts.provide(user, arrival, proof)
+        await requireAccount(user)
+      }
       return await this.#begin(user, arrival, proof)
     } catch (error) {
       // A person without access must not keep the name from its owner.
@@ -159,7 +163,7 @@ export class Arrivals {
     const { method, secure, isByOperator } = arrival
     const { signIns, access } = this.#deps
     const standing = await access.judge(user, 'lookUpNow')
-    if (!standing.admitted) {
+    if (!standing.admitted && !standing.mayRead) {
       const cause = standing.obstacle === undefined ? proof?.missingClaims : undefined
       throw cause ?? new AtelierError('ACCOUNT_REFUSED', standing.why)
     }

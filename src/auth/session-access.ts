@@ -2,10 +2,10 @@ import type { IncomingMessage } from 'node:http'
 import { stringifySetCookie } from 'cookie'
 import { AtelierError } from '../errors.ts'
 import { isHostOf, type WebApp } from '../sessions/web-apps/app-address.ts'
-import type { Session } from '../sessions/session.ts'
+import { isPublished, type Session } from '../sessions/session.ts'
 import { NODE_HINT, nodeHint } from '../system/node-hint.ts'
 import type { Role } from './account-access.ts'
-import type { AppCookie } from './app-passes.ts'
+import { type AppCookie, plainSignIn } from './app-passes.ts'
 import type { AuditedAccess } from './audited-access.ts'
 import { comesFromUs } from './clients.ts'
 import type { SignIn } from './credentials.ts'
@@ -84,6 +84,8 @@ export class SessionAccess {
       if (known !== undefined) audited?.refused(request, visitor.signIn, known)
       throw new AtelierError('SESSION_NOT_FOUND')
     }
+    // It may be another person's code, which must not get Atelier's origin.
+    if (isPublished(known)) throw new AtelierError('SESSION_NOT_FOUND')
     audited?.opened(request, visitor.signIn, known)
     const session = fence?.isBehind(known, request.headers) ? await fence.catchUp(known) : known
     return {
@@ -164,8 +166,7 @@ export class SessionAccess {
 
   #passFor(request: IncomingMessage, pass: Omit<ViewPass, 'address'>): string | undefined {
     const { views } = this.#deps
-    const { id, user, at, renewedAt, end } = pass.signIn
-    const signIn = { id, user, at, renewedAt, end }
+    const signIn = plainSignIn(pass.signIn)
     return views?.passes.seal({ ...pass, signIn, address: views.addressOf(request) })
   }
 
@@ -219,5 +220,5 @@ export class SessionAccess {
 }
 
 function isOpenTo(session: Session, port: number, user: string, audience: AppAudience): boolean {
-  return session.user === user || audience.isOpenTo(session, port, user)
+  return !isPublished(session) && (session.user === user || audience.isOpenTo(session, port, user))
 }

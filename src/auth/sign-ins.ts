@@ -4,7 +4,7 @@ import { AtelierError } from '../errors.ts'
 import type { Task } from '../system/task.ts'
 import { canonicalName, refreshAccounts } from '../system/accounts/accounts.ts'
 import { isSameIgnoringCase } from '../system/accounts/name-service.ts'
-import type { AccountCache, Role } from './account-access.ts'
+import type { AccountAdmission, AccountCache, Role } from './account-access.ts'
 import {
   endOf,
   isRenewalDue,
@@ -28,8 +28,13 @@ export interface Visitor {
   readonly signIn: SignIn
 }
 
+/** A visitor, or a user who may only open publications. Only what is meant for readers asks for one. */
+export interface Reader extends Omit<Visitor, 'role'> {
+  readonly role: Role | 'reader'
+}
+
 /** The access on which an open connection depends. `signIn` is undefined for a connection with an API token. */
-interface ConnectionAccess extends Omit<Visitor, 'signIn'> {
+interface ConnectionAccess extends Omit<Reader, 'signIn'> {
   readonly signIn: SignIn | undefined
 }
 
@@ -78,7 +83,8 @@ export class SignIns {
   async begin(user: string, secure: boolean, id: string = nanoid()): Promise<string> {
     const { cookie, signOuts, accounts, lifetimes } = this.#deps
     const standing = await accounts.check(user)
-    if (!standing.admitted) throw new AtelierError('ACCOUNT_REFUSED', standing.why)
+    if (!standing.admitted && !standing.mayRead)
+      throw new AtelierError('ACCOUNT_REFUSED', standing.why)
     const at = signOuts.beginOf(user)
     const end = at + lifetimes().absolute
     return cookie.seal({ id, user, at, renewedAt: at, end }, secure)
@@ -89,12 +95,22 @@ export class SignIns {
    * has expired or ended, if the user has lost access, or if the proxy names another user.
    */
   async visitor(request: IncomingMessage): Promise<Visitor | undefined> {
+    return withAccount(await this.reader(request))
+  }
+
+  /** Like `visitor`, also for users who may only open publications. */
+  async reader(request: IncomingMessage): Promise<Reader | undefined> {
     const signIn = await this.findSignIn(request)
     return signIn && this.#admitted(signIn)
   }
 
   /** Like `visitor`, for a sign-in that the request proves in another way than by our own cookie. */
   async visitorWith(signIn: SignIn, request: IncomingMessage): Promise<Visitor | undefined> {
+    return withAccount(await this.readerWith(signIn, request))
+  }
+
+  /** Like `visitorWith`, also for users who may only open publications. */
+  async readerWith(signIn: SignIn, request: IncomingMessage): Promise<Reader | undefined> {
     return (await this.#isValid(signIn, request)) ? this.#admitted(signIn) : undefined
   }
 
@@ -111,21 +127,23 @@ export class SignIns {
     return standing.admitted ? standing.role : undefined
   }
 
-  async #admitted(signIn: SignIn): Promise<Visitor | undefined> {
-    const role = (await this.roleOf(signIn.user)) ?? (await this.#roleIfNew(signIn))
+  async #admitted(signIn: SignIn): Promise<Reader | undefined> {
+    const known = readerRole(await this.#deps.accounts.of(signIn.user))
+    const role =
+      known !== undefined && known !== 'reader' ? known : ((await this.#roleIfNew(signIn)) ?? known)
     // The user may have been signed out during the lookup.
     return role && !this.#hasEnded(signIn) ? { user: signIn.user, role, signIn } : undefined
   }
 
   /** The first request after a sign-in at another node can arrive before the hint that the user has new groups. */
-  async #roleIfNew({ id, user, at }: SignIn): Promise<Role | undefined> {
+  async #roleIfNew({ id, user, at }: SignIn): Promise<Reader['role'] | undefined> {
     const { readAgain } = this.#deps
     if (readAgain === undefined || this.#now() - at > NEW_MS) return undefined
     if (this.#readAgain.size >= REMEMBERED) this.#readAgain.clear()
     const reading = this.#readAgain.get(id) ?? readAgain(user).catch(() => undefined)
     this.#readAgain.set(id, reading)
     await reading
-    return this.roleOf(user)
+    return readerRole(await this.#deps.accounts.of(user))
   }
 
   async #isValid(signIn: SignIn, request: IncomingMessage): Promise<boolean> {
@@ -219,7 +237,7 @@ export class SignIns {
     if (!this.#connections.has(user)) return
     try {
       const standing = await this.#deps.accounts.check(user)
-      this.#close(user, ({ role }) => !standing.admitted || standing.role !== role)
+      this.#close(user, ({ role }) => readerRole(standing) !== role)
     } catch (error) {
       // For a user with connections, this error means that the outage has outlasted auth.outage_grace_seconds.
       const isOver = error instanceof AtelierError && error.code === 'NAME_SERVICE_UNAVAILABLE'
@@ -259,6 +277,15 @@ export class SignIns {
     if (signOuts.has(signIn)) return true
     return endOf(signIn, lifetimes(), this.#usedAt.get(signIn.id)) <= this.#now()
   }
+}
+
+function readerRole(standing: AccountAdmission): Reader['role'] | undefined {
+  if (standing.admitted) return standing.role
+  return standing.mayRead && 'reader'
+}
+
+function withAccount(reader: Reader | undefined): Visitor | undefined {
+  return reader?.role === 'reader' ? undefined : (reader as Visitor | undefined)
 }
 
 /** Closes connections whose sign-in has expired or whose user has lost access. */

@@ -12,7 +12,7 @@ import type { SigningKeys } from './issuer/signing-keys.ts'
 import type { Tickets } from './kerberos/tickets.ts'
 import type { Run, RunKeys } from './run-keys.ts'
 import { runSetup } from './run-setup.ts'
-import { requireValues, type Variables } from '../jobs/requests/job-variables.ts'
+import { requireValues, SECRETS_VARIABLE, type Variables } from '../jobs/requests/job-variables.ts'
 import { SETUP_VARIABLE } from '../sessions/ide-start.ts'
 import { siteVariables } from '../placement/limits.ts'
 import type { Secrets } from './secrets/secrets.ts'
@@ -73,6 +73,28 @@ export class Credentials {
       ...(await this.#ofSite(run.user)),
       ...variables,
       ...(setup !== undefined && { [SETUP_VARIABLE]: setup }),
+    }
+  }
+
+  /** Like `variablesOf` for a published app, which gets only the secrets with these names, and no credentials. */
+  async variablesOfApp(run: Run, names: readonly string[]): Promise<Variables> {
+    const { variables, files } = await this.#deps.secrets.ofRun(
+      run.user,
+      { [SECRETS_VARIABLE]: names.join() },
+      true,
+    )
+    const facts = {
+      secretFiles: files,
+      user: run.user,
+      key: '',
+      addresses: [],
+      renewSeconds: 60,
+      hasRuntime: true,
+    }
+    return {
+      ...(await this.#ofSite(run.user)),
+      ...variables,
+      ...(files.length > 0 && { [SETUP_VARIABLE]: runSetup([], facts) }),
     }
   }
 

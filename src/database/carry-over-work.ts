@@ -46,6 +46,31 @@ export async function closeApps({ client, continues }: Step): Promise<number> {
   return Number(rowCount)
 }
 
+/**
+ * Gives publications their later readers, closure and version. Readers who came with a later version do not get an earlier
+ * one. Publications that were removed or have another owner return without readers, because the restore may be meant to
+ * rescue them.
+ */
+export async function closePublications({ client, continues }: Step): Promise<void> {
+  await client.query(
+    `update atelier.publications
+     set readers = case when later.current_version = publications.current_version then later.readers
+         else array(select unnest(publications.readers) intersect select unnest(later.readers)) end,
+       offered_to = later.offered_to, closed_reason = later.closed_reason,
+       schedule = case when later.schedule = publications.schedule then later.schedule end,
+       schedule_shows_code = later.schedule_shows_code and publications.schedule_shows_code,
+       current_version = coalesce(
+         (select id from atelier.publication_versions where id = later.current_version and number is not null),
+         publications.current_version)
+     from atelier_replaced.publications as later where (later.id, later.user_name) = (publications.id, publications.user_name)`,
+  )
+  await client.query(
+    `update atelier.publications set readers = '{}', offered_to = null where $1 and not exists (
+       select from atelier_replaced.publications as later where (later.id, later.user_name) = (publications.id, publications.user_name))`,
+    [continues],
+  )
+}
+
 /** Keeps sessions and jobs from starting or continuing if they were stopped or removed after the backup. */
 export async function stopWork({ client, continues }: Step): Promise<void> {
   await client.query(

@@ -1,5 +1,11 @@
 import pg from 'pg'
-import { closeApps, pauseSchedules, type Step, stopWork } from './carry-over-work.ts'
+import {
+  closeApps,
+  closePublications,
+  pauseSchedules,
+  type Step,
+  stopWork,
+} from './carry-over-work.ts'
 import { RESTORE_RULES } from './restore-rules.ts'
 import { endCredentials } from './stores/auth/end-credentials.ts'
 import { repeatErasures } from './carry-over-erasures.ts'
@@ -59,6 +65,7 @@ export async function carryOver(
   const restoredIds = await mergeIds(client, await readLaterIds(client), server)
   const pausedSchedules = await carry(pauseSchedules)
   const closedApps = await carry(closeApps)
+  await carry(closePublications)
   await carry(stopWork)
   const keepsKey = (await carry(keepKey)) === true
   // Before the locks add rows for later users.

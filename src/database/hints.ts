@@ -20,13 +20,15 @@ const schema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('user'), id: z.string().min(1).max(1000) }),
   z.object({ kind: z.literal('node'), id, version: z.number().int().positive() }),
   z.object({ kind: z.literal('notice'), id }),
+  z.object({ kind: z.literal('publication'), id }),
+  z.object({ kind: z.literal('readers'), id }),
   z.object({ kind: z.literal('missed'), id }),
   z.object({ kind: z.literal('echo'), id }),
 ])
 
 /**
  * Reports a change: a new version of a session, job or node, a revoked token, a sign-out, or a
- * changed user, notice or schedule. `jobs` stands for many jobs. An echo only proves that hints arrive. Hints can be late, duplicated
+ * changed user, notice, schedule or publication. `jobs` stands for many jobs, and `readers` for those of many publications. An echo only proves that hints arrive. Hints can be late, duplicated
  * or lost, and with `missed` a node reports that some of its own may be.
  */
 export type Hint = z.infer<typeof schema>

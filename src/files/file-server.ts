@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { pipeline } from 'node:stream/promises'
 import { Readable } from 'node:stream'
 import { asAtelierError } from '../errors.ts'
-import { type Bytes, readPath } from './path-text.ts'
+import { type Bytes, readPath, shownText } from './path-text.ts'
 import { FileBin } from './bin.ts'
 import { createFolder, renameFile } from './changes.ts'
 import { type ContentQuery, openContent } from './file-content.ts'
@@ -13,6 +13,7 @@ import type {
   BinQuery,
   Erasure,
   FolderQuery,
+  PackQuery,
   Paths,
   Relocation,
   Removal,
@@ -21,6 +22,7 @@ import type {
   UploadPart,
   UploadLocation,
 } from './protocol.ts'
+import { packPublication } from './publishing/pack-publication.ts'
 import { Relocations } from './relocation.ts'
 import { SavedSessions } from './saved-sessions.ts'
 import { runScript } from './scripts.ts'
@@ -115,6 +117,11 @@ export function fileServer(deps: FileServerDeps): Server {
       const archive = await archiveFolder(ask)
       response.writeHead(200)
       await pipeline(Readable.from(archive, { objectMode: false }), response)
+    },
+    pack: async (_request, response, ask: PackQuery) => {
+      const pack = await packPublication(ask, shownText(home))
+      response.writeHead(200)
+      await pipeline(Readable.from(pack, { objectMode: false }), response)
     },
     run: async (_request, response, ask: Script) => {
       response.writeHead(200).flushHeaders()

@@ -1,4 +1,7 @@
 // A helper outlives upgrades of the nodes by some minutes, so add to this protocol, and never change what is here.
+import type { Framework } from '../ides/apps/published/published-run.ts'
+import type { Form } from '../publications/publication.ts'
+import type { PackedFile } from '../system/files/pack.ts'
 
 /** A page of a folder to list. */
 export interface FolderQuery {
@@ -135,4 +138,32 @@ export interface Relocation extends Paths {
 export interface Script {
   readonly script: string
   readonly environment: Readonly<Record<string, string>>
+}
+
+/** A file or folder to publish. */
+export interface PackQuery {
+  readonly path: string
+  /** Whether a notebook keeps its code. */
+  readonly showsCode: boolean
+  /** Makes the path an app of this framework. */
+  readonly framework?: Framework | undefined
+  /** What an app uses in its project instead of a copy: absolute, or relative to its folder. */
+  readonly live: readonly string[]
+  /** Set for the result of a job, in ms since 1970. The file must be complete, and unchanged since then. */
+  readonly jobEndedAt?: number | undefined
+  /** True to get only the head. */
+  readonly isPreview?: boolean
+}
+
+/** What a publication gets of a path. */
+export interface PackHead {
+  readonly form: Form
+  readonly entry: string
+  /** The real path of the folder to which all other paths are relative. */
+  readonly folder: string
+  readonly framework?: Framework | undefined
+  readonly live: readonly string[]
+  /** Some of the paths that are not copied, although readers or the app may miss them. */
+  readonly leftOut: readonly string[]
+  readonly files: readonly PackedFile[]
 }

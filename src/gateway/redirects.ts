@@ -3,7 +3,7 @@ import type { Socket } from 'node:net'
 import { AtelierError } from '../errors.ts'
 import { appOfHost } from '../sessions/web-apps/app-address.ts'
 import { endWithError } from './http-server.ts'
-import { escapeHtml } from './proxy/error-responses.ts'
+import { escapeHtml } from '../system/formats/escape-html.ts'
 import type { CertificatePair } from './certificate-pair.ts'
 
 interface HttpsAddress {

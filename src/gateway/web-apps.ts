@@ -1,20 +1,18 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { finished } from 'node:stream/promises'
-import type { AppCodes, AppCookie } from '../auth/app-passes.ts'
 import { comesFromUs } from '../auth/clients.ts'
 import type { SessionAccess } from '../auth/session-access.ts'
 import type { SignIns } from '../auth/sign-ins.ts'
 import { AtelierError } from '../errors.ts'
-import { type Client, HOP_HEADER } from '../nodes/peers/sealed-hops.ts'
+import { HOP_HEADER } from '../nodes/peers/sealed-hops.ts'
 import { appAddress, appOfHost, type WebApp } from '../sessions/web-apps/app-address.ts'
+import { type AppSignInDeps, homeOfApp, SIGN_IN_PATH, signInAtApp } from './app-sign-in.ts'
 import { hasBody } from './http-server.ts'
 import { redirectResponse, sendResponse, sendError } from './proxy/error-responses.ts'
 import { appRequestUrl } from './proxy/route.ts'
 import { type AppRequests, isSessionTraffic } from './request-guard.ts'
 import { appOfReferrer, misplaced } from './root-requests.ts'
 
-/** Where a one-time code signs the browser in at an app's own address. Apps get no such requests. */
-const SIGN_IN_PATH = '/.atelier/sign-in'
 const OPENING_PATH = /^\/apps\/([a-z0-9]{1,50})\/([1-9]\d{0,4})(\/[^#]*)?$/
 
 /** Safari asks DNS for names below localhost, which other browsers resolve themselves. */
@@ -23,16 +21,11 @@ function canResolve(userAgent = '', address: string): boolean {
   return !isSafari || !new URL(address).hostname.endsWith('.localhost')
 }
 
-interface WebAppsDeps {
+interface WebAppsDeps extends AppSignInDeps {
   /** Returns the configured domain of web apps (`routing.app_domain`). */
   readonly domain: () => string | undefined
-  /** Returns the address of Atelier for browsers, if it is known. */
-  readonly publicUrl: () => string | undefined
-  readonly clientOf: (request: IncomingMessage) => Client
   readonly signIns: Pick<SignIns, 'visitor'>
   readonly access: Pick<SessionAccess, 'sessionOfApp'>
-  readonly cookie: Pick<AppCookie, 'open' | 'seal'>
-  readonly codes: Pick<AppCodes, 'create' | 'redeem'>
 }
 
 /**
@@ -82,18 +75,8 @@ export class WebApps implements AppRequests {
    * app. Undefined if it is not known.
    */
   homeOf(request: IncomingMessage): string | undefined {
-    const { domain, publicUrl, cookie, clientOf } = this.#deps
-    const { headers } = request
-    const app = appOfHost(headers.host, domain())
-    if (typeof app !== 'object') return undefined
-    const { scheme } = clientOf(request)
-    const pass = cookie.open(headers, app, scheme === 'https')
-    if (pass !== undefined) return pass.home
-    const { hostname, port } = new URL(`http://${headers.host}`)
-    // "npm start" prints this address.
-    return hostname.endsWith('.localhost')
-      ? new URL(`http://127.0.0.1:${port}`).origin
-      : publicUrl()
+    const app = appOfHost(request.headers.host, this.#deps.domain())
+    return typeof app === 'object' ? homeOfApp(this.#deps, app, request) : undefined
   }
 
   /** Returns the function that responds to a request; undefined if a plane must handle it. */
@@ -107,7 +90,7 @@ export class WebApps implements AppRequests {
     if (app !== undefined) {
       if (!url.startsWith('/')) return refused(new AtelierError('BAD_REQUEST'))
       if (url.split('?', 1)[0] !== SIGN_IN_PATH) return undefined
-      return (response) => this.#signIn(app, request, response)
+      return (response) => signInAtApp(this.#deps, app, request, response)
     }
     const [, id, port, rest] = OPENING_PATH.exec(url) ?? []
     if (id !== undefined) {
@@ -153,23 +136,5 @@ export class WebApps implements AppRequests {
     if (session.user !== visitor.user) throw new AtelierError('APP_ADDRESS_MISSING')
     const path = `/s/${app.id}/p/${app.port}${rest}`
     sendResponse(request, response, redirectResponse(302, path))
-  }
-
-  /** Signs the browser in at the app's address with a one-time code. */
-  async #signIn(app: WebApp, request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { clientOf, codes, cookie } = this.#deps
-    if (!comesFromUs(request, 'request')) throw new AtelierError('SESSION_NOT_FOUND')
-    const { scheme } = clientOf(request)
-    const address = `${scheme}://${request.headers.host}`
-    const code = new URL(request.url ?? '', address).searchParams.get('code') ?? ''
-    const redeemed = await codes.redeem(code, app)
-    // After an invalid code, the app's address asks for a new one if the browser has no cookie.
-    const answer = redirectResponse(302, address + (redeemed?.path ?? '/'))
-    if (redeemed?.isValid !== true) return sendResponse(request, response, answer)
-    const headers = {
-      ...answer.headers,
-      'set-cookie': cookie.seal(app, redeemed.pass, scheme === 'https'),
-    }
-    sendResponse(request, response, { ...answer, headers })
   }
 }

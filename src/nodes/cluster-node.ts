@@ -13,10 +13,12 @@ export const PROTOCOL = 1
  * - 0: the releases that record no level
  * - 4: release 0.5.0
  * - 5: sweeps, steps and retries
+ * - 6: publications
  */
-export const PROTOCOL_LEVEL = 5
+export const PROTOCOL_LEVEL = 6
 
 export const GROUPS_LEVEL = 5
+export const PUBLICATIONS_LEVEL = 6
 
 /** The lowest level beside which this node runs. `tooOldError` names its release. */
 export const MIN_PROTOCOL_LEVEL = 4
@@ -112,6 +114,11 @@ export interface NodeRow {
 /** False for a dead or retired node, whose absence is no fault. */
 export function isExpected({ deadAt, retiredAt }: Pick<NodeRow, 'deadAt' | 'retiredAt'>): boolean {
   return deadAt === undefined && retiredAt === undefined
+}
+
+/** Returns a node that may still get work and lacks this level. */
+export function findOlderNode(nodes: readonly NodeRow[], level: number): NodeRow | undefined {
+  return nodes.find((row) => row.protocolLevel < level && isExpected(row) && row.lostAt === null)
 }
 
 export const NODE_STATES = [

@@ -136,12 +136,15 @@ export class Grants {
   }
 
   /**
-   * Returns the grant for a session. Throws IDE_NOT_ALLOWED, PROFILE_UNKNOWN, CLUSTER_UNKNOWN or
+   * Returns the grant for a session. `ide` is null for a published app, which has its own right. Throws IDE_NOT_ALLOWED, PROFILE_UNKNOWN, CLUSTER_UNKNOWN or
    * BAD_REQUEST.
    */
-  async grant(user: string, wanted: ResourceRequest & { readonly ide: IdeName }): Promise<Grant> {
+  async grant(
+    user: string,
+    wanted: ResourceRequest & { readonly ide: IdeName | null },
+  ): Promise<Grant> {
     const limits = await this.#deps.limits.of(user)
-    if (limits.ides?.includes(wanted.ide) === false) {
+    if (wanted.ide !== null && limits.ides?.includes(wanted.ide) === false) {
       const allowed = limits.ides.join(', ')
       const which =
         allowed === ''

@@ -15,6 +15,7 @@ const STOP_SCARCE_AFTER = 8 * 3600
 interface SessionPlace {
   readonly location: { readonly kind: string } | null
   readonly options: ClusterOptions | null
+  readonly app?: { readonly publication?: object }
 }
 
 /** Limits on idle time and age, in ms. For the last two, 0 means never. */
@@ -88,6 +89,8 @@ export class Limits {
     const config = this.#configured()
     const { limits } = config
     const idleAfter = config.sessions.idle_after_seconds * 1000
+    const sleepAfter = config.sessions.published_sleep_seconds * 1000
+    if (session?.app?.publication) return { idleAfter, stopIdleAfter: sleepAfter, maximumAge: 0 }
     const groups = nameGroups(limits) ? this.#knownGroups(user) : { names: [], since: 0 }
     if (groups === undefined) return { idleAfter, ...NEVER }
     const { stopIdleAfter, maximumAge } = userLimits(limits, user, groups.names)
@@ -112,8 +115,9 @@ export class Limits {
       idle_after_seconds: idle,
       stop_idle_after_seconds: stop = STOP_SCARCE_AFTER,
       maximum_age_seconds: age,
+      published_sleep_seconds: sleep,
     } = sessions
-    const common = [idle, stop, age].map((seconds) => seconds * 1000)
+    const common = [idle, stop, age, sleep].map((seconds) => seconds * 1000)
     return [...common.filter((time) => time > 0), ...stopTimes(limits)]
   }
 
@@ -176,6 +180,9 @@ export interface UserLimits extends SessionLimits {
   readonly totalGpus?: number
   /** The quota of the home's file system. 0 lifts it. */
   readonly diskMib?: number
+  readonly publish?: NonNullable<Config['limits'][string]['publish']>
+  /** What all versions of the user's publications may take. */
+  readonly publishedMib?: number
   /** In clusters on other hosts. */
   readonly timeLimitSeconds: number | null
   /** Names of Launcher clusters; the first is the default. */
@@ -290,6 +297,8 @@ function asLimits(table: Config['limits'][string]): UserLimits {
     gpus: gpus ?? null,
     ...(table.total_gpus !== undefined && { totalGpus: table.total_gpus }),
     ...(table.disk_mib !== undefined && { diskMib: table.disk_mib }),
+    ...(table.publish !== undefined && { publish: table.publish }),
+    ...(table.published_mib !== undefined && { publishedMib: table.published_mib }),
     timeLimitSeconds: table.time_limit_seconds ?? null,
     clusters: clusters ?? null,
     queues: queues ?? null,

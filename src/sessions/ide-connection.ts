@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { closeSync, constants, fstatSync, lstatSync, openSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { dirname } from 'node:path'
+import type { Readable } from 'node:stream'
 import { callbackify } from 'node:util'
 import { Agent, type buildConnector, request } from 'undici'
 import { AtelierError, ignoring } from '../errors.ts'
@@ -166,7 +167,7 @@ export class IdeProbe {
   }
 
   /** Sends one PUT request to the root, and ignores the response. Throws like `probe`. */
-  async put(body: Buffer, signal: AbortSignal): Promise<void> {
+  async put(body: Buffer | Readable, signal: AbortSignal): Promise<void> {
     const options = { dispatcher: this.#agent, method: 'PUT', body, signal }
     const answer = await request('http://localhost/', options)
     await answer.body.dump()

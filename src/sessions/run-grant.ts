@@ -39,7 +39,7 @@ export async function grantRun(
   const { defaultCluster } = deps
   if (app !== undefined && isSshOnly(app.table)) requireSsh(await deps.userLimits.of(user))
   const request = app === undefined ? wanted : inClusterOf(app, wanted, defaultCluster)
-  const granted = await deps.grants.grant(user, { ...request, ide })
+  const granted = await deps.grants.grant(user, { ...request, ide: app?.publication ? null : ide })
   if (app === undefined)
     await deps.ideOf(ide).command({ sessionId: '', prefix: '', home: '/', secret: '' })
   await deps.versions.choose(user, ide, wanted).catch((error: unknown) => {

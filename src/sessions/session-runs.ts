@@ -1,8 +1,10 @@
+import { Readable } from 'node:stream'
 import { AtelierError } from '../errors.ts'
 import { withOptions } from '../launcher/cluster-options.ts'
 import { endJob, type Ending } from '../launcher/end-job.ts'
 import type { SiteImages } from '../images/site-images.ts'
-import type { Ide, OwnProgram } from '../ides/ide.ts'
+import { WANTS_FILES } from '../ides/apps/front/protocol.ts'
+import type { Ide, OwnProgram, Probe } from '../ides/ide.ts'
 import { parseUsedPrograms, SESSION_MARK, type UsedProgram } from '../environments/used-programs.ts'
 import type { Versions } from '../environments/versions.ts'
 import { isFinalStatus, type Run, type JobSpec, STATE_FIELDS } from '../launcher/service/job.ts'
@@ -14,7 +16,7 @@ import { ideAddress, IdeProbe } from './ide-connection.ts'
 import { socketAppears, withScriptInEnvironment } from './ide-start.ts'
 import type { IdeName } from '../config/ide-names.ts'
 import type { Runtimes } from './runtimes.ts'
-import type { Location, Session } from './session.ts'
+import { isPublished, type Location, type Session } from './session.ts'
 import { stripVTControlCharacters } from 'node:util'
 
 const LINES = 40
@@ -40,6 +42,8 @@ export function logTail(output: string, ...secrets: readonly string[]): string {
 const PROBE_TIMEOUT_MS = 2000
 /** How long a ready session waits for the beginning of its log, in ms. */
 const PROGRAMS_MS = 1000
+/** How long the files of a published app may take to its session, in ms. */
+const FILES_MS = 120_000
 const TAIL_BYTES = 32 * 1024
 /** The number of running documents that users see. */
 const MAX_RUNNING = 20
@@ -93,6 +97,8 @@ interface SessionRunsDeps {
   /** Returns the variables with the secrets and credentials of a session. */
   readonly variablesOf?: (session: Session) => Promise<Readonly<Record<string, string>>>
   readonly runtimes: Pick<Runtimes, 'noteUse' | 'delivering'>
+  /** Returns the files of a version of a published app. */
+  readonly packOf?: (version: string) => AsyncIterable<Buffer>
   readonly versions: Pick<Versions, 'choose'>
   readonly images: Pick<SiteImages, 'reference'>
   /** Distinguishes these runs from those of other clusters that use the same Launcher. */
@@ -163,9 +169,11 @@ export class SessionRuns {
       environment: {
         ...given,
         ...environment,
-        ATELIER_ADDRESS: this.#deps.access.address(),
         ...(publicUrl !== undefined && { ATELIER_PUBLIC_URL: publicUrl }),
-        ATELIER_TOKEN: this.#deps.access.tokenOf(session),
+        ...(!isPublished(session) && {
+          ATELIER_ADDRESS: this.#deps.access.address(),
+          ATELIER_TOKEN: this.#deps.access.tokenOf(session),
+        }),
       },
       workingDirectory: home,
       tags: [this.tag, `session:${session.id}`, `epoch:${session.epoch}`],
@@ -289,6 +297,20 @@ export class SessionRuns {
     return logTail(output, this.#deps.secretOf(session), this.#deps.access.tokenOf(session))
   }
 
+  /** Returns a probe that also sends what a starting session waits for: its runtime, and the files of a published app. */
+  #delivering({ app }: Session, probe: IdeProbe): Probe {
+    const { runtimes, packOf } = this.#deps
+    const ask = runtimes.delivering(probe)
+    return async (path, signal) => {
+      const response = await ask(path, signal)
+      if (response.status === WANTS_FILES && app?.publication && packOf) {
+        const pack = Readable.from(packOf(app.publication.version), { objectMode: false })
+        await probe.put(pack, AbortSignal.timeout(FILES_MS))
+      }
+      return response
+    }
+  }
+
   async #request<T>(
     session: Session,
     location: Location,
@@ -303,7 +325,7 @@ export class SessionRuns {
       headersOf: (path) =>
         ide.requestHeaders?.({ prefix, url: `http://localhost${prefix}${path}` }),
     })
-    const ask = session.state === 'Starting' ? this.#deps.runtimes.delivering(probe) : probe.probe
+    const ask = session.state === 'Starting' ? this.#delivering(session, probe) : probe.probe
     try {
       const limit = AbortSignal.any([signal, AbortSignal.timeout(PROBE_TIMEOUT_MS)])
       return await question(ide, ask, prefix, limit)

@@ -3,7 +3,7 @@ import type { IdeName } from '../config/ide-names.ts'
 import type { ChosenApp } from '../ides/apps/chosen-app.ts'
 import type { UsedProgram } from '../environments/used-programs.ts'
 import type { KeptActive } from './idle/busy-cause.ts'
-import type { SessionState } from '../placement/session-state.ts'
+import { isFinal, type SessionState } from '../placement/session-state.ts'
 import type { SessionLimits } from '../placement/session-limits.ts'
 
 /** The state that the owner requested. `killed` stops the session without waiting for the IDE. */
@@ -132,6 +132,16 @@ export const DOCTOR_SESSION = 'atelier doctor'
 /** True if the IDE saves the user's variables when its session stops, and restores them when it starts again. */
 export function savesWorkspace({ ide }: Pick<Session, 'ide'>): boolean {
   return ide === 'rstudio'
+}
+
+/** True for the session of a published app. Browsers reach it only at the app's own address, and it gets no token. */
+export function isPublished({ app }: Pick<Session, 'app'>): boolean {
+  return app?.publication !== undefined
+}
+
+/** True for the session of a published app that does not run. It only keeps the log, so lists leave it out. */
+export function isAsleep(session: Pick<Session, 'app' | 'state'>): boolean {
+  return isPublished(session) && isFinal(session.state)
 }
 
 /**

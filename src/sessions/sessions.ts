@@ -3,7 +3,12 @@ import type { Origin } from '../audit/audit-event.ts'
 import { AtelierError } from '../errors.ts'
 import type { ClusterOptions } from '../launcher/cluster-options.ts'
 import { withShared } from './web-apps/app-sharing.ts'
-import { type AppTables, chooseApp, chooseAppAgain } from '../ides/apps/chosen-app.ts'
+import {
+  type AppTables,
+  chooseApp,
+  chooseAppAgain,
+  type ChosenApp,
+} from '../ides/apps/chosen-app.ts'
 import type { FieldValues } from '../ides/apps/field-values.ts'
 import type { RequestedVersions } from '../environments/versions.ts'
 import type { ResourceRequest } from '../placement/chosen-resources.ts'
@@ -129,6 +134,8 @@ export class Sessions {
       fields?: FieldValues
       /** The scheme and host of the request. */
       address?: string
+      /** The app of a publication. If it `replaces` a running version, both may run for a moment. */
+      published?: { readonly app: ChosenApp; readonly replaces: boolean }
     } & RequestedVersions,
     once?: Idempotency,
   ): Promise<StartedSession> {
@@ -138,9 +145,10 @@ export class Sessions {
       return { session: replayed, replayed: true }
     }
     const id = newSessionId()
-    const { node: named = null, fields = {}, address = '', ...rest } = wanted
-    const app = chooseApp(this.#deps.apps(), wanted.ide, fields, address)
-    const { most, ...granted } = await grantRun(this.#deps, user, wanted, app)
+    const { node: named = null, fields = {}, address = '', published, ...rest } = wanted
+    const app = published?.app ?? chooseApp(this.#deps.apps(), wanted.ide, fields, address)
+    const { most: limit, ...granted } = await grantRun(this.#deps, user, wanted, app)
+    const most = limit !== null && published?.replaces ? limit + 1 : limit
     const insert = async (node: string) => {
       const session = { id, ...rest, ...granted, node, evenIfDrained: named !== null }
       return this.#rows.cacheRow(await this.#once.insert(session, most, once))

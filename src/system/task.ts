@@ -11,7 +11,9 @@ export type HintedTask =
   | 'lose-nodes'
   | 'note-usage'
   | 'prune-audit'
+  | 'publish-results'
   | 'read-locations'
+  | 'reconcile-apps'
   | 'reconcile-jobs'
   | 'reconcile-sessions'
   | `reconcile-sessions-${string}`

@@ -217,6 +217,8 @@ async function startServices(
     user: signIn.users,
     node: joined.nodes,
     notice: subjects.notices,
+    publication: subjects.publications,
+    readers: { changed: () => subjects.publications.resync(), resync: () => undefined },
     jobs: { changed: () => work.jobReader.resync(), resync: () => undefined },
     missed: { changed: () => tasks.hint('read-locations'), resync: () => undefined },
   })
@@ -327,6 +329,7 @@ async function stop(
   await work.sessionReader.stop()
   await work.jobReader.stop()
   await hints.close()
+  await subjects.publications.stop()
   await signIn.signOuts.stop()
   await signIn.users.stop()
   await joined.leave(waitedMs)

@@ -24,13 +24,13 @@ export function wireNode(opened: OpenedNode) {
     tasks: subjects.all.flatMap((subject) => subject.tasks ?? []),
   })
   const control = controlPlane(opened, subjects, stopping.signal)
-  const { ideFiles, webApps } = subjects.gateway
+  const { ideFiles, documents, apps } = subjects.gateway
   const answer = control.app.callback()
   subjects.servers.connect(
-    ideFiles.before((request, response) => void answer(request, response)),
+    ideFiles.before(documents.before((request, response) => void answer(request, response))),
     ideFiles,
     browserRedirects(live.config, joined),
-    webApps,
+    apps,
   )
   return {
     subjects,

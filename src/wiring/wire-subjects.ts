@@ -30,6 +30,7 @@ import { wirePeerRoutes } from './subjects/cluster/peer-routes.ts'
 import { wirePeers } from './subjects/cluster/peers.ts'
 import { wirePlacement } from './subjects/work/placement.ts'
 import { wireProjects } from './subjects/files/projects.ts'
+import { wirePublications } from './subjects/files/publications.ts'
 import { wireRecovery } from './subjects/cluster/recovery.ts'
 import { wireSchedules } from './subjects/work/schedules.ts'
 import { wireSessionRuns } from './subjects/work/session-runs.ts'
@@ -124,6 +125,7 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
     starts: recovery.starts,
     variablesOf,
     address,
+    packOf: (version): AsyncIterable<Buffer> => publications.files.pack(version),
     closeConnections: (id): void => gateway.sessionProxy.closeSession(id),
     clientOf,
     hint,
@@ -188,7 +190,23 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
   const dashboard = wireDashboard(opened, { work, usage, externalClusters, nodes })
   const history = wireHistory(opened, { work, removeState, samples: dashboard.samples })
 
+  const publications = wirePublications(opened, {
+    work,
+    signIn,
+    sessionSubject,
+    homes,
+    jobs: { workbenchJobs, ...jobSubject.stored },
+    schedules: scheduleSubject.schedules,
+    secrets: credentials.secrets,
+    userLimits,
+    outbox: mail.outbox,
+    audit,
+    clientOf,
+    hint,
+  })
+
   const gateway = wireGateway(opened, {
+    publications,
     work,
     sessionSubject,
     signIn,
@@ -231,6 +249,7 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
     homes,
     teamSubject,
     scheduleSubject,
+    publications,
     webhooks,
     mail,
     wireIdleSessions(opened, { work, sessionSubject, placement }),
@@ -298,6 +317,7 @@ export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
     sessionSubject,
     jobSubject,
     notices,
+    publications: publications.known,
     gateway,
     peerRouter,
     peerReports,

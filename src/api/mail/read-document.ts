@@ -11,12 +11,11 @@ import {
 import { findDocument, hasDocument } from '../../jobs/requests/job-result.ts'
 import type { JobStore } from '../../jobs/job-store.ts'
 import type { WorkbenchJob } from '../../jobs/workbench-job.ts'
-import { folderResponse } from '../files/file-json.ts'
 import { type FileServers, filesUnavailable } from '../files/file-servers.ts'
+import { listResults } from '../files/list-results.ts'
 import { runInHelper } from '../files/run-in-helper.ts'
 import type { ScheduleStore } from '../../jobs/schedules/schedule-store.ts'
 
-const FIRST_PAGE = { offset: 0, limit: 20, sort: 'name', descending: false, hidden: true }
 /** A user can pause the file server, which must not hold up the mails of others. */
 const READ_MS = 30_000
 /** By how much the clock of a file server may be ahead. */
@@ -91,14 +90,7 @@ async function documentOf(
   { fileServers }: DocumentDeps,
   job: WorkbenchJob,
 ): Promise<readonly [WrittenFile] | undefined> {
-  const entry = await findDocument(job, async (query) => {
-    const { entries } = await fileServers.request(job.user, folderResponse, {
-      operation: 'list',
-      ask: { ...FIRST_PAGE, ...query },
-    })
-    // No job leaves a link, and its target may be private.
-    return entries.filter(({ link }) => !link)
-  })
+  const entry = await findDocument(job, listResults(fileServers, job.user))
   return entry && [{ path: entry.path, size: entry.size, modifiedAt: Date.parse(entry.modifiedAt) }]
 }
 

@@ -5,6 +5,7 @@ import { MEMORY_CAUSES } from '../../launcher/service/job.ts'
 import type { Deadline } from '../../nodes/cluster-node.ts'
 import type { Maintenance } from '../../nodes/maintenance/maintenance.ts'
 import { keptSentence, resumedSentence, willResume } from '../../sessions/maintenance-stops.ts'
+import { publicationPath } from '../../publications/publication.ts'
 import type { Precondition } from '../../sessions/sessions.ts'
 import type { SessionReport } from '../../sessions/session-reports.ts'
 import { type Session, SESSION_DESIRES } from '../../sessions/session.ts'
@@ -72,6 +73,7 @@ export const sessionResponse = z
       .describe(
         'For an app of the site: its title and the values of its fields when the run began.',
       ),
+    publication: optionalText.describe('The id of the publication whose app it runs.'),
     python: textOrNull.describe('The id of the chosen Python; null for the default.'),
     r: textOrNull.describe('The id of the chosen R; null for the default.'),
     programs: z
@@ -91,7 +93,9 @@ export const sessionResponse = z
         memoryBytes: numberOrNull,
       })
       .describe('Resource limits; null means unlimited.'),
-    url: z.string().describe('The URL of the IDE: `/s/<id>/`.'),
+    url: z
+      .string()
+      .describe('The URL of the IDE: `/s/<id>/`. For a published app, its lasting address.'),
     state: z.enum(SESSION_STATES).describe('Stopped and Failed are final.'),
     desired: z.enum(SESSION_DESIRES).describe('The state that the owner requested.'),
     reason: textOrNull.describe('Why it is in this state, as a sentence.'),
@@ -166,6 +170,7 @@ export interface SessionExtras {
 
 export function sessionJson(session: Session, extras: SessionExtras): SessionJson {
   const report = extras.report(session)
+  const publication = session.app?.publication?.id
   const granted = extras.outlook?.limitsOf(session)
   return {
     id: session.id,
@@ -174,6 +179,7 @@ export function sessionJson(session: Session, extras: SessionExtras): SessionJso
     name: session.name,
     ide: session.ide,
     ...(session.app && { app: { title: titleOfApp(session.app), fields: session.app.values } }),
+    ...(publication && { publication }),
     python: session.python,
     r: session.r,
     ...(session.programs != null && session.state !== 'Starting' && { programs: session.programs }),
@@ -187,7 +193,7 @@ export function sessionJson(session: Session, extras: SessionExtras): SessionJso
       cpus: session.limits?.cpus ?? granted?.cpus ?? null,
       memoryBytes: session.limits?.memoryBytes ?? granted?.memoryBytes ?? null,
     },
-    url: `/s/${session.id}/`,
+    url: publication ? publicationPath(publication) : `/s/${session.id}/`,
     state: session.state,
     desired: session.desired,
     reason: session.reason,

@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http'
 import { z } from 'zod'
 import { pageResponse } from '../response-fields.ts'
 import { SESSION_SORTS, sessionPage } from './session-page.ts'
-import { savesWorkspace, type Session } from '../../sessions/session.ts'
+import { isAsleep, savesWorkspace, type Session } from '../../sessions/session.ts'
 import { isFinal, SESSION_STATES } from '../../placement/session-state.ts'
 import { ideName } from './ide-name.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
@@ -231,8 +231,9 @@ export function sessionRoutes(api: Api, deps: SessionDeps): void {
     const { user, users } = await requestedUsers(request, query.user)
     const [owners, kept] = [new Set(users), new Set(users && (await keptWork(request)))]
     const isShown = (session: Session) => !users || owners.has(session.user) || kept.has(session.id)
-    const found =
+    const owned =
       user === undefined ? sessions.allSessions().filter(isShown) : sessions.listSessions(user)
+    const found = owned.filter((session) => !isAsleep(session))
     const elsewhere = found.filter(({ cluster, state }) => cluster !== null && !isFinal(state))
     if (elsewhere.length > 0) await extras.outlook?.refresh(elsewhere)
     const all = found.map((session) => shownTo(request, session))

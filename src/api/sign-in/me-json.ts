@@ -9,6 +9,7 @@ export const meResponse = z.object({
   role: z
     .enum(ROLES)
     .describe("Administrators manage the nodes, and can see and stop all users' sessions."),
+  onlyReads: trueOrMissing.describe('Set for a user who can only open publications.'),
   roles: textList.readonly().describe('The roles that the configuration gives the user.'),
   rights: z
     .array(z.enum(RIGHTS))

@@ -29,6 +29,7 @@ export function meRoutes(api: Api, { host, live, version, ways, accounts, homeOf
       method: 'get',
       path: '/me',
       summary: 'Get the signed-in user and the server',
+      forReaders: true,
       responses: { 200: { description: 'The user and the server.', body: meResponse } },
     },
     (request) => ({
@@ -36,6 +37,7 @@ export function meRoutes(api: Api, { host, live, version, ways, accounts, homeOf
       body: {
         user: request.user,
         role: request.role,
+        ...(request.onlyReads && { onlyReads: true as const }),
         roles: request.roles?.names ?? [],
         rights: RIGHTS.filter((right) => reachOf({ ...request, right }) !== undefined),
         ...(request.roles?.reachOf('secrets') && {

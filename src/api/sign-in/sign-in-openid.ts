@@ -16,7 +16,7 @@ import { describeArrival, PROVIDER_SIGN_OUT } from './sign-in-ways.ts'
 export interface OpenIdDeps extends QueueDeps {
   readonly openId: OpenIdSignIn
   readonly openIdSignOut: OpenIdSignOut
-  readonly signIns: Pick<SignIns, 'visitor'>
+  readonly signIns: Pick<SignIns, 'reader'>
   readonly audit: Audit
   /** Failed attempts by client address. */
   readonly failures: FailureLimit
@@ -131,7 +131,7 @@ export function openIdRoutes(api: Api, deps: OpenIdDeps): void {
       const attempt = await openId.findAttempt(browser, query)
       if (attempt === undefined) {
         // With the back button, users return to an answer that this browser has already used.
-        if ((await signIns.visitor(ctx.req)) !== undefined) return { status: 204 }
+        if ((await signIns.reader(ctx.req)) !== undefined) return { status: 204 }
         throw new AtelierError('SIGN_IN_FAILED', EXPIRED)
       }
       ctx.append('Set-Cookie', openId.clear(attempt, secure))

@@ -21,7 +21,7 @@ import {
 
 export interface SamlDeps extends QueueDeps {
   readonly saml: SamlSignIn
-  readonly signIns: Pick<SignIns, 'visitor'>
+  readonly signIns: Pick<SignIns, 'reader'>
 }
 
 const METADATA_TYPE = 'application/samlmetadata+xml'
@@ -98,7 +98,7 @@ export function samlRoutes(api: Api, deps: SamlDeps & { readonly failures: Failu
     const attempt = await saml.findAttempt(browser, body.state)
     if (attempt === undefined) {
       // With the back button, users return to a response that this browser has already used.
-      if ((await signIns.visitor(ctx.req)) !== undefined) return { status: 204 }
+      if ((await signIns.reader(ctx.req)) !== undefined) return { status: 204 }
       throw new AtelierError('SIGN_IN_FAILED', EXPIRED)
     }
     ctx.append('Set-Cookie', saml.clear(attempt, browser.secure))

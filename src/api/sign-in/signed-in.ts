@@ -31,6 +31,8 @@ export interface SignedIn {
   roles?: HeldRoles | undefined
   /** The right with which a role may use the requested operation on other users. */
   right?: Right | undefined
+  /** True for a user without an account, who may use only the operations `forReaders`. */
+  onlyReads?: true
   /** True if a command on the server acts for the user. */
   isByOperator?: boolean
   /** The scopes of this request. A signed-in browser has all of them. */
@@ -57,7 +59,7 @@ export interface SignedIn {
 }
 
 export interface SignedInDeps {
-  readonly signIns: Pick<SignIns, 'visitor' | 'used' | 'follow' | 'renewal'>
+  readonly signIns: Pick<SignIns, 'reader' | 'used' | 'follow' | 'renewal'>
   readonly apiTokens: Pick<ApiTokens, 'verify' | 'isRemembered' | 'follow'>
   readonly sessionTokens: Pick<SessionTokens, 'verify' | 'follow'>
   readonly jobTokens: Pick<JobTokens, 'verify' | 'follow'>
@@ -91,9 +93,11 @@ export function signedIn(deps: SignedInDeps): Middleware<SignedIn> {
 async function byCookie(ctx: Context, next: Next, deps: SignedInDeps): Promise<void> {
   const { signIns, isSecure } = deps
   const notSignedIn = () => refused(ctx, new AtelierError('NOT_SIGNED_IN'))
-  const visitor = await signIns.visitor(ctx.req)
+  const visitor = await signIns.reader(ctx.req)
   if (visitor === undefined) throw notSignedIn()
-  const { user, role, signIn } = visitor
+  const { user, signIn } = visitor
+  const role = visitor.role === 'reader' ? 'user' : visitor.role
+  if (visitor.role === 'reader') ctx.state['onlyReads'] = true
   ctx.state['access'] = deps.accounts.accessCheck(user)
   if (isByPerson(ctx.req)) signIns.used(signIn)
   const cookie = await signIns.renewal(signIn, isSecure(ctx.req))

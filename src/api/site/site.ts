@@ -33,6 +33,7 @@ const getTerms = {
   method: 'get',
   path: '/site/terms',
   summary: 'Get the terms of use, and whether you have accepted them',
+  forReaders: true,
   responses: { 200: { description: 'The terms.', body: termsResponse } },
 } as const
 
@@ -41,6 +42,7 @@ const acceptTerms = {
   method: 'post',
   path: '/site/terms/accept',
   summary: 'Accept the terms of use',
+  forReaders: true,
   description: 'Needs a signed-in browser, because a program cannot accept them for you.',
   body: z.strictObject({ version: z.string().describe('The version that you have read.') }),
   errors: ['VERSION_CONFLICT', 'TERMS_NOT_ACCEPTED'],

@@ -27,9 +27,9 @@ export const userResponse = z
   .object({
     name: z.string(),
     access: z
-      .enum(['admitted', ...OBSTACLES, 'refused', 'former', 'unknown'])
+      .enum(['admitted', 'reader', ...OBSTACLES, 'refused', 'former', 'unknown'])
       .describe(
-        'other-account: the name now has another uid. denied: the identity provider refuses the user. expired: it has not confirmed the user for too long. refused: the account is missing, or not in a required group. former: only the data of an earlier owner of a name. unknown: the name service does not answer.',
+        'reader: the user can only open publications. other-account: the name now has another uid. denied: the identity provider refuses the user. expired: it has not confirmed the user for too long. refused: the account is missing, or not in a required group. former: only the data of an earlier owner of a name. unknown: the name service does not answer.',
       ),
     refusal: textOrNull.describe('The sentence that the user reads; null with access.'),
     role: z.enum(ROLES).nullable(),
@@ -137,7 +137,7 @@ export function userJson(user: User, facts: UserFacts): UserJson {
   return {
     name,
     access: isFormerName(name) ? 'former' : accessOf(user, admission),
-    refusal: admission?.admitted === false ? admission.why : null,
+    refusal: admission?.admitted === false && !admission.mayRead ? admission.why : null,
     role: admission?.admitted === true ? admission.role : null,
     uid: uid === NO_ACCOUNT ? null : uid,
     issuer: person?.issuer ?? null,
@@ -158,5 +158,6 @@ export function userJson(user: User, facts: UserFacts): UserJson {
 
 function accessOf({ lock }: User, standing: UserAdmission | undefined): UserJson['access'] {
   if (standing === undefined) return lock === null ? 'unknown' : 'locked'
-  return standing.admitted ? 'admitted' : (standing.obstacle ?? 'refused')
+  if (standing.admitted) return 'admitted'
+  return standing.mayRead ? 'reader' : (standing.obstacle ?? 'refused')
 }

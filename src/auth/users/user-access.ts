@@ -1,5 +1,6 @@
 import type { AccessCheck } from '../../audit/audit-event.ts'
 import type { Config } from '../../config.ts'
+import { requiredGroups } from '../../config/tables/auth-table.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Log } from '../../log.ts'
 import type { Task } from '../../system/task.ts'
@@ -33,6 +34,8 @@ interface UserAccessDeps {
   /** Returns how long a confirmation by the identity provider lasts, in ms; undefined without a provider. */
   readonly claimsLast: () => number | undefined
   readonly auth: () => Config['auth']
+  /** Returns the groups that the identity provider has named for a user. */
+  readonly providerGroups?: (name: string) => Promise<readonly string[] | undefined>
   /** Returns the output of LIST_CHANGES in the user's home. */
   readonly listHome: (name: string) => Promise<string>
   /** Stores that the home of a released name is a new one. */
@@ -77,7 +80,9 @@ export class UserAccess implements Task {
       (user && findObstacle(user, { uid, ...this.#durations(), now: Date.now() })) ??
       (this.#isOther(name, uid) ? 'other-account' : undefined)
     if (obstacle !== undefined) return { admitted: false, why: REFUSALS[obstacle], obstacle }
-    if (!standing.admitted || user?.formerUsedAt === undefined) return standing
+    if (!standing.admitted)
+      return (await this.#mayRead(name)) ? { ...standing, mayRead: true } : standing
+    if (user?.formerUsedAt === undefined) return standing
     if (how === 'lookUpNow') await this.#checkHome(name, user.formerUsedAt)
     return users.get(name)?.formerUsedAt
       ? { admitted: false, why: REFUSALS['former-home'] }
@@ -178,6 +183,14 @@ export class UserAccess implements Task {
         .finally(() => this.#homeChecks.delete(name))
     this.#homeChecks.set(name, running)
     return running
+  }
+
+  async #mayRead(name: string): Promise<boolean> {
+    const { accounts, users, auth, providerGroups } = this.#deps
+    const groups = requiredGroups(auth().reader_group)
+    if (groups.length === 0 || !users.get(name)?.person) return false
+    if (accounts.cachedAccount(name)?.isDisabled) return false
+    return (await providerGroups?.(name))?.some((group) => groups.includes(group)) ?? false
   }
 
   #durations() {

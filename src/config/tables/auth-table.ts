@@ -101,6 +101,14 @@ export const authTable = z
       right: 'the name of a group, or a list such as ["staff", "students"]',
       reloadable: true,
     }),
+    reader_group: oneOrMoreGroups.optional().register(KEY_FACTS, {
+      description:
+        'Members of this group at the identity provider may sign in without being in auth.required_group. They get no account, and can only open publications.',
+      otherwise: 'no such users',
+      example: 'staff',
+      right: 'the name of a group, or a list such as ["staff", "board"]',
+      reloadable: true,
+    }),
     admin_group: group(
       'Members of this group are administrators: they manage the nodes, and can see and stop all sessions.',
       'no administrators, except the single user of the method link',

@@ -65,6 +65,21 @@ export const limitsTable = z
         example: 20,
         reloadable: true,
       }),
+      publish: z.enum(['nothing', 'documents', 'all']).optional().register(KEY_FACTS, {
+        description:
+          'What a user may publish. documents: no apps. Existing publications stay, and administrators can close them.',
+        otherwise: "the value of the user's other tables, else all",
+        example: 'documents',
+        reloadable: true,
+      }),
+      published_mib: z.int().min(1).max(1_000_000).optional().register(KEY_FACTS, {
+        description:
+          "How much all versions of a user's publications may take. They are in the database and its backups.",
+        unit: 'MiB',
+        otherwise: "the value of the user's other tables, else 1024",
+        example: 200,
+        reloadable: true,
+      }),
       cpus: z.number().min(0.01).max(10_000).optional().register(KEY_FACTS, {
         description:
           'How many processors a session may use. This value also caps resource profiles that allow more, and applies to sessions without a profile.',

@@ -35,9 +35,14 @@ export const sessionsTable = z
     ),
     share_apps: z.enum(['nobody', 'users', 'everyone']).default('everyone').register(KEY_FACTS, {
       description:
-        'The users to whom the owner of a session can give access to its web apps. nobody: no other users. users: users that the owner names. everyone: also all signed-in users at once.',
+        'The users to whom the owner of a session can give access to its web apps, and the readers of published apps. nobody: no other users. users: users that the owner names. everyone: also all signed-in users at once.',
       reloadable: true,
     }),
+    published_sleep_seconds: secondsOrNever(
+      1800,
+      60,
+      'A published app that nobody uses for this long stops until its next visit. 0 means never.',
+    ),
     keep_at_most_seconds: secondsOrNever(
       604_800,
       600,

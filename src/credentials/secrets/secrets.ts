@@ -69,8 +69,13 @@ export class Secrets {
   async ofRun(
     user: string,
     own: Variables,
+    onlyNamed = false,
   ): Promise<{ variables: Variables; files: readonly string[] }> {
-    const secrets = secretsOfRun(await this.#available(user), own)
+    const available = await this.#available(user)
+    const secrets = secretsOfRun(
+      onlyNamed ? available.map((each) => ({ ...each, isAutomatic: false })) : available,
+      own,
+    )
     const entries = secrets.map(({ name, group, sealed, isFile }) => {
       const value = this.#deps.box.open(sealed)
       if (value !== undefined)

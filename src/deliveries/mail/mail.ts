@@ -2,7 +2,14 @@ import type { Origin } from '../../audit/audit-event.ts'
 import type { Delivery, QueueStore } from '../delivery.ts'
 
 /** The kinds of mail that users get unless they turn them off. */
-export const WARNING_KINDS = ['schedules', 'deadlines', 'servers', 'connections', 'disks'] as const
+export const WARNING_KINDS = [
+  'schedules',
+  'deadlines',
+  'servers',
+  'connections',
+  'disks',
+  'publications',
+] as const
 
 export type WarningKind = (typeof WARNING_KINDS)[number]
 

@@ -1,8 +1,10 @@
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http'
 import { asAtelierError, AtelierError, type ErrorCode } from '../../errors.ts'
 import { openingPath, type WebApp } from '../../sessions/web-apps/app-address.ts'
+import { escapeHtml } from '../../system/formats/escape-html.ts'
 import { isNavigation } from './navigation.ts'
 import { parseRoute } from './route.ts'
+import { statusPage } from './status-page.ts'
 
 /** Interval of automatic reloads, in seconds. */
 const RELOAD_SECONDS = 5
@@ -26,6 +28,7 @@ const PERMANENT: readonly ErrorCode[] = [
   'NOT_FOUND',
   'NOT_SIGNED_IN',
   'LINK_REFUSED',
+  'PUBLICATION_NOT_FOUND',
 ]
 /** The sections of the manual that explain an error. */
 const EXPLAINED: Partial<Record<ErrorCode, string>> = {
@@ -50,7 +53,7 @@ const TEMPORARY: readonly ErrorCode[] = [
  */
 const ENDED_STATUS = 424
 /** Matches requests to an IDE, and not those to a web app of its session. */
-const IDE_URL = /^\/s\/[^/]+\/(?![pa]\/\d)/
+const IDE_URL = /^\/s\/[^/]+\/(?![pa]\/\d|\.published\/)/
 
 /** A response that Atelier itself sends to a request for a session. */
 interface HttpResponse {
@@ -106,7 +109,13 @@ export function errorResponse(
   const isOfApp = app !== undefined || request.url?.startsWith('/apps/') === true
   const shown =
     isOfApp && code === 'SESSION_NOT_FOUND' ? new AtelierError(code, APP_NOT_FOUND) : error
-  return { status, headers, body: errorPage(shown, app === undefined ? '' : home) }
+  const isOfPublication =
+    code.startsWith('PUBLICATION_') || /^\/(?:p|s\/[^/]+\/\.published)\//.test(request.url ?? '')
+  return {
+    status,
+    headers,
+    body: errorPage(shown, app === undefined ? (home ?? '') : home, isOfPublication),
+  }
 }
 
 /** On plain HTTP, browsers send no Fetch Metadata. */
@@ -175,8 +184,15 @@ function sessionPage(url: string): string {
  * Builds the error page for a user who opened a session: what happened and what to do next. Works
  * without scripts. `home` is the address of the user's sessions without a trailing slash.
  */
-function errorPage({ code, status, message }: AtelierError, home: string | undefined): string {
-  const sessions = home === undefined ? '' : `<a href="${escapeHtml(home)}/">My sessions</a>`
+function errorPage(
+  { code, status, message }: AtelierError,
+  home: string | undefined,
+  isOfPublication: boolean,
+): string {
+  const [path, label] = isOfPublication
+    ? ['/publications', 'All publications']
+    : ['/', 'My sessions']
+  const sessions = home === undefined ? '' : `<a href="${escapeHtml(home + path)}">${label}</a>`
   const section = home === undefined ? undefined : EXPLAINED[code]
   const manual = section ? `<a href="${escapeHtml(home + section)}">Manual</a>` : ''
   // An empty link target reloads the page. The first sentence of the message becomes the heading,
@@ -186,47 +202,10 @@ function errorPage({ code, status, message }: AtelierError, home: string | undef
   const isTemporary = TEMPORARY.includes(code)
   const refresh = isTemporary ? `\n<meta http-equiv="refresh" content="${RELOAD_SECONDS}">` : ''
   const waiting = isTemporary ? `\n  <p>This page reloads every ${RELOAD_SECONDS} seconds.</p>` : ''
-  return `<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
-<meta name="referrer" content="no-referrer">${refresh}
-<title>${escapeHtml(heading)} · Atelier</title>
-<style>
-  :root { color-scheme: light dark; --page: #f6f7f9; --body: #fff; --text: #1b1d20; --dimmed: #545b62;
-    --line: #dde1e6; --action: #3b5bdb; --on-action: #fff }
-  @media (prefers-color-scheme: dark) { :root { --page: #17181b; --body: #1f2125; --text: #e3e5e8;
-    --dimmed: #b0b5bc; --line: #3b3f46; --action: #91a7ff; --on-action: #17181b } }
-  * { box-sizing: border-box }
-  body { margin: 0; padding: 12vh 1rem 2rem; background: var(--page); color: var(--text);
-    font: 1rem/1.55 system-ui, -apple-system, "Segoe UI", Roboto, sans-serif; overflow-wrap: anywhere }
-  main { max-width: 34rem; margin: 0 auto; padding: 2rem; border: 1px solid var(--line);
-    border-radius: 1rem; background: var(--body) }
-  h1 { margin: 0 0 .75rem; font-size: 1.5rem; line-height: 1.3; font-weight: 650 }
-  p { margin: 0 0 1rem }
-  nav { display: flex; flex-wrap: wrap; gap: .75rem; margin: 1.5rem 0 }
-  a { padding: .5rem 1.1rem; border: 1px solid var(--action); border-radius: .5rem; color: var(--action);
-    font-weight: 600; text-decoration: none }
-  a.first { background: var(--action); color: var(--on-action) }
-  a:focus-visible { outline: 2px solid var(--action); outline-offset: 3px }
-  small { color: var(--dimmed) }
-</style>
-</head>
-<body>
-<main>
-  <h1>${escapeHtml(heading)}</h1>
-  <p>${escapeHtml(next)}</p>${waiting}
+  return statusPage(heading, {
+    head: refresh,
+    body: `<p>${escapeHtml(next)}</p>${waiting}
   <nav aria-label="What to do next">${retry}${sessions}${manual}</nav>
-  <small>Atelier · ${status} ${code}</small>
-</main>
-</body>
-</html>
-`
-}
-
-/** Escapes text for an HTML element or a quoted attribute. */
-export function escapeHtml(text: string): string {
-  return text.replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`)
+  <small>Atelier · ${status} ${code}</small>`,
+  })
 }

@@ -35,6 +35,13 @@ const HOP_BY_HOP = new Set(
  */
 const NOT_FROM_BROWSERS = new Set(['expect', 'forwarded', 'x-real-ip'])
 
+/**
+ * Headers in which Atelier or other hosts of apps name the client or the visitor. WSGI and R do not tell an underscore from
+ * a hyphen.
+ */
+const OUR_WORD =
+  /^(?:x[-_](?:forwarded|atelier)[-_]|(?:shiny[-_]server|rstudio[-_]connect)[-_]credentials$)/
+
 /** Headers that an IDE must not send to a browser, because they would affect the whole host. */
 const NOT_FROM_IDES = new Set(['alt-svc', 'clear-site-data', 'strict-transport-security'])
 
@@ -73,7 +80,7 @@ export function requestHeaders(
   for (const name in headers) {
     const value = headers[name]
     if (typeof value !== 'string' || isHopByHop(name) || NOT_FROM_BROWSERS.has(name)) continue
-    if (name.startsWith('x-forwarded-') || name.startsWith('x-atelier-')) continue
+    if (OUR_WORD.test(name)) continue
     if (name === session.withheld) continue
     // If Connection names a header that affects routing or framing, keep that header: removing it
     // is an attack on the next server.

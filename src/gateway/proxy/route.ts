@@ -9,6 +9,7 @@ import {
   sessionLost,
 } from '../../nodes/peers/known-peers.ts'
 import type { SealedHops } from '../../nodes/peers/sealed-hops.ts'
+import type { VisitorAccess, VisitorAdmission } from '../../publications/apps/visitor-access.ts'
 import type { Activity } from '../../sessions/idle/activity.ts'
 import type { WebApp } from '../../sessions/web-apps/app-address.ts'
 import type { Ide } from '../../ides/ide.ts'
@@ -34,6 +35,8 @@ interface IdeRoute {
   readonly id: string
   readonly rest: string
   readonly pass?: string
+  /** Set for a request to the own address of a published app; see `publishedRequestUrl`. */
+  readonly isPublished?: true
 }
 
 /** A URL inside a session: its IDE, or a web app that it serves. */
@@ -71,6 +74,7 @@ const SESSION_URL = /^\/s\/([A-Za-z0-9_-]{1,64})(\/[^?#]*)?(\?[^#]*)?$/
 /** One to five digits without a leading zero. RStudio itself uses `/p/` with eight digits. */
 const APP_PATH = /^\/([pa]|\.app)\/([1-9]\d{0,4})(\/.*)?$/
 const VIEW_PATH = /^\/\.view\/([\w.-]+)(\/.*)$/
+const PUBLISHED = '/.published'
 const MAX_PORT = 65_535
 const NO_ID = /^\/s\/?(?:\?|$)/
 const NOT_PRINTABLE_ASCII = /[^\x21-\x7e]/
@@ -89,6 +93,8 @@ export function parseRoute(url: string): Route {
   if (MAY_BE_AMBIGUOUS.test(path) && !isPlainPath(path)) throw new AtelierError('BAD_REQUEST')
   const [, pass, viewed] = VIEW_PATH.exec(path) ?? []
   if (pass !== undefined) return { kind: 'session', id, rest: viewed + query, pass }
+  if (path.startsWith(`${PUBLISHED}/`))
+    return { kind: 'session', id, rest: path.slice(PUBLISHED.length) + query, isPublished: true }
   return appRoute(id, path, query) ?? { kind: 'session', id, rest: path + query }
 }
 
@@ -118,6 +124,11 @@ function appRoute(id: string, path: string, query: string): Route | undefined {
  */
 export function appRequestUrl({ id, port }: WebApp, url: string): string {
   return `/s/${id}/.app/${port}${url}`
+}
+
+/** Like `appRequestUrl`, for the session of a published app. */
+export function publishedRequestUrl(id: string, url: string): string {
+  return `/s/${id}${PUBLISHED}${url}`
 }
 
 /**
@@ -208,6 +219,7 @@ const SSH_USE: Destination['signs'] = { isUse: () => false, isUseFrame: isSshUse
 export interface RouteDeps {
   readonly access: Pick<SessionAccess, 'admit' | 'admitToApp' | 'admitWithPass'>
   readonly sshAccess: Pick<SshAccess, 'admit'>
+  readonly visitors?: Pick<VisitorAccess, 'admit'>
   readonly facts: SessionFacts
   readonly hops: SealedHops
   readonly peers: Peers
@@ -256,6 +268,8 @@ export async function resolveTarget(
   // Forward the full URL; the other node parses it.
   if (hop.kind === 'node') return destination(request.url ?? '', peerTargets.of(hop.peer))
   if (sshHeaders) return destination(rest, targets.ofSsh(session, hop.location, sshHeaders))
+  if ('visitorHeaders' in admission)
+    return destination(rest, targets.ofPublished(session, hop.location, admission.visitorHeaders))
   if (route.kind === 'session') {
     const part = 'part' in admission ? admission.part : undefined
     const below = part === undefined ? rest : `${PARTS_PATH}/${part.depth}${rest}`
@@ -275,8 +289,12 @@ function admit(
   request: IncomingMessage,
   route: SessionRoute,
   kind: 'request' | 'upgrade',
-  { access, sshAccess }: RouteDeps,
-): Promise<Admission | SshAdmission | PartAdmission> {
+  { access, sshAccess, visitors }: RouteDeps,
+): Promise<Admission | SshAdmission | PartAdmission | VisitorAdmission> {
+  if (route.kind === 'session' && route.isPublished) {
+    if (visitors === undefined) throw new AtelierError('NOT_FOUND')
+    return visitors.admit(request, route.id, kind)
+  }
   if (route.kind === 'session' && route.pass !== undefined) {
     if (kind === 'upgrade') throw new AtelierError('NOT_FOUND')
     return admitToView(request, route, route.pass, access)

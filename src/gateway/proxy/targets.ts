@@ -99,6 +99,21 @@ export class SessionTargets {
     }
   }
 
+  /** Returns the target of a published app for one visitor, whom these headers name. */
+  ofPublished(session: Session, location: Location, headers: SessionHeaders['ide']): Target {
+    return {
+      ...this.ofIde(session, location),
+      ...rewriting({
+        prefix: '',
+        keepsPrefix: false,
+        ide: headers,
+        upgradesLinks: true,
+        withheld: this.#deps.withheld?.toLowerCase(),
+        upstream: [],
+      }),
+    }
+  }
+
   /**
    * Returns the target of a web app whose socket is `listener`; a new one if another program
    * listens now.

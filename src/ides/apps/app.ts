@@ -13,6 +13,7 @@ import {
   SCREEN_PATH,
   SECRET_VARIABLE,
 } from './front/protocol.ts'
+import { publishedCommand } from './published/published-command.ts'
 
 type AppDeps = Pick<IdeDeps, 'installation'> & Pick<FrontSettings, 'hasOwnNetwork'>
 
@@ -36,7 +37,11 @@ export class App implements Ide {
     }
     const { installation, hasOwnNetwork = false } = this.#deps
     const { table, values } = app
-    if (isSshOnly(table)) return sshOnlyCommand({ ...installation, ...context })
+    if (!app.publication && isSshOnly(table)) return sshOnlyCommand({ ...installation, ...context })
+    if (app.publication) {
+      const base = { title: titleOfApp(app), command: table.command, hasOwnNetwork }
+      return publishedCommand({ ...installation, ...context }, app.publication, base)
+    }
     const settings: FrontSettings = {
       sessionId,
       title: titleOfApp(app),

@@ -3,6 +3,7 @@ import { IDE_NAMES, type IdeName, isBuiltIn } from '../../config/ide-names.ts'
 import type { AppTable } from '../../config/tables/apps-table.ts'
 import { AtelierError } from '../../errors.ts'
 import { type FieldValues, fieldValues } from './field-values.ts'
+import type { PublishedRun } from './published/published-run.ts'
 
 /**
  * An app as a session has started it. The session's row has the whole table, so that a reload cannot change a run, and
@@ -14,6 +15,8 @@ export interface ChosenApp {
   readonly values: FieldValues
   /** The origin at which the user has asked for the session. */
   readonly origin: string
+  /** Set if the app is that of a publication, and not one of the site. */
+  readonly publication?: PublishedRun
 }
 
 export type AppTables = ReadonlyMap<string, Config['apps'][string]>
@@ -44,7 +47,8 @@ export function chooseApp(
  * was removed, and BAD_REQUEST if a value is wrong now.
  */
 export function chooseAppAgain(apps: AppTables, earlier: ChosenApp): ChosenApp | undefined {
-  const { name, values, origin } = earlier
+  const { name, values, origin, publication } = earlier
+  if (publication) return { ...earlier, publication: { ...publication, isTrial: false } }
   const fields = apps.get(name)?.fields.map((field) => field.name)
   if (fields === undefined) {
     throw new AtelierError(

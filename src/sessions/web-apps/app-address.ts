@@ -28,15 +28,25 @@ export function appOfHost(
   host: string | undefined,
   domain: string | undefined,
 ): WebApp | 'invalid' | undefined {
+  const label = labelOfHost(host, domain)
+  if (label === undefined) return undefined
+  const [, digits, id] = LABEL.exec(label) ?? []
+  const port = Number(digits)
+  return id === undefined || port > MAX_PORT ? 'invalid' : { id, port }
+}
+
+/** Returns the part of a host before the domain for apps, if it looks like that of an app. */
+export function labelOfHost(
+  host: string | undefined,
+  domain: string | undefined,
+): string | undefined {
   const name = host?.toLowerCase().replace(/:\d*$/, '') ?? ''
   const plain = name.replace(/\.$/, '')
   const parent = [domain, LOCAL_DOMAIN].find(
     (each) => each !== undefined && plain.endsWith(`.${each}`),
   )
   if (parent === undefined || !plain.slice(0, -parent.length - 1).includes('--')) return undefined
-  const [, digits, id] = LABEL.exec(name.slice(0, -parent.length - 1)) ?? []
-  const port = Number(digits)
-  return id === undefined || port > MAX_PORT ? 'invalid' : { id, port }
+  return name.slice(0, -parent.length - 1)
 }
 
 /** True if a Host header is the own address of this web app, below any domain. */
@@ -50,6 +60,16 @@ export function isHostOf({ id, port }: WebApp, host: string | undefined): boolea
  */
 export function appAddress(
   { id, port }: WebApp,
+  browser: BrowserAddress,
+  domain: string | undefined,
+): string | undefined {
+  const label = `${port}--${id}`
+  return LABEL.test(label) ? ownAddress(label, browser, domain) : undefined
+}
+
+/** Like `appAddress`, for the first part of a host name. */
+export function ownAddress(
+  label: string,
   { scheme, host }: BrowserAddress,
   domain: string | undefined,
 ): string | undefined {
@@ -57,8 +77,7 @@ export function appAddress(
   const atelier = new URL(`${scheme}://${host}`)
   const isLocal = scheme === 'http' && LOOPBACK.test(atelier.hostname)
   const parent = isLocal ? LOCAL_DOMAIN : domain
-  const label = `${port}--${id}`
-  if (parent === undefined || !LABEL.test(label)) return undefined
+  if (parent === undefined) return undefined
   return `${scheme}://${label}.${parent}${atelier.port === '' ? '' : `:${atelier.port}`}`
 }
 

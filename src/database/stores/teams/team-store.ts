@@ -1,5 +1,6 @@
 import { type Team, type TeamStore, desiredStateKey } from '../../../teams/team.ts'
 import type { Database } from '../../connect.ts'
+import { sendHint } from '../../hints.ts'
 import { accessValue } from '../users/access-check.ts'
 
 const HELD = `now() + interval '15 seconds'`
@@ -18,6 +19,11 @@ const INSERT = `
   insert into atelier.team_members (team, user_name, id, role)
   select team.name, member.name, id, role from team, jsonb_to_recordset($2) as member (name text, id bigint, role text)
   returning team`
+
+// A later team with this name must not inherit what this one may read.
+const REMOVE = `
+  with readers as (update atelier.publications set readers = array_remove(readers, 'team:' || $1) where 'team:' || $1 = any (readers))
+  delete from atelier.teams where name = $1`
 
 // The locks keep two owners from removing each other at the same moment.
 const OWNERS = `owners as (
@@ -57,15 +63,19 @@ export function teamStore(database: Pick<Database, 'query'>): TeamStore {
     (await database.query(statement, values)).length > 0
   const run = async (statement: string, ...values: unknown[]) =>
     void (await database.query(statement, values))
+  /** Teams are among the readers of publications. */
+  const withReaders = <T>(change: Promise<T>) =>
+    change.finally(() => sendHint(database, { kind: 'readers', id: 'team' }))
   return {
     list: (name) => database.query<Team>(LIST, [name]),
     insert: (team, members, isAdopting, origin) =>
       changes(INSERT, team, JSON.stringify(members), isAdopting, accessValue(origin)),
-    remove: (team) => run('delete from atelier.teams where name = $1', team),
+    remove: (team) => withReaders(run(REMOVE, team)),
     setMember: (team, { name, id, role }, origin) =>
-      changes(SET_MEMBER, team, name, id, role, accessValue(origin)),
-    removeMember: (team, name) => changes(REMOVE_MEMBER, team, name),
-    setAbsent: (team, { name, id, isAbsent }) => changes(SET_ABSENT, team, name, id, isAbsent),
+      withReaders(changes(SET_MEMBER, team, name, id, role, accessValue(origin))),
+    removeMember: (team, name) => withReaders(changes(REMOVE_MEMBER, team, name)),
+    setAbsent: (team, { name, id, isAbsent }) =>
+      withReaders(changes(SET_ABSENT, team, name, id, isAbsent)),
     requestRepair: (team, asker, mayCopy) => run(REQUEST_REPAIR, team, asker, mayCopy),
     claim: (team) => changes(CLAIM, team),
     note(team, report) {

@@ -10,6 +10,7 @@ import {
 import { MAIL_DELIVERIES, WEBHOOK_DELIVERIES, WEBHOOK_SECRETS } from './tables/deliveries.ts'
 import { ASSIGNMENTS, OPENID_USERS, TEAM_MEMBERS, USERS } from './tables/identity.ts'
 import { JOBS, SCHEDULES } from './tables/jobs.ts'
+import { PUBLICATIONS } from './tables/publications.ts'
 import { AUDIT, NOTICES } from './tables/records.ts'
 import { SESSION_HISTORY, SESSIONS } from './tables/sessions.ts'
 
@@ -27,6 +28,7 @@ export const PERSONAL_TABLES: Readonly<Record<string, PersonalTable>> = {
   jobs: JOBS,
   schedules: SCHEDULES,
   team_members: TEAM_MEMBERS,
+  publications: PUBLICATIONS,
   webhook_deliveries: WEBHOOK_DELIVERIES,
   mail_deliveries: MAIL_DELIVERIES,
   webhook_secrets: WEBHOOK_SECRETS,

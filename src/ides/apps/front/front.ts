@@ -10,6 +10,7 @@ import { AppAddress, freePort } from './app-address.ts'
 import { Hints } from './hints.ts'
 import { respondsWithoutSecret } from './open-port.ts'
 import { EXPOSED, type FrontSettings, READY_PATH, SECRET_VARIABLE } from './protocol.ts'
+import { PublishedFront } from './published-front.ts'
 import { webBackend } from './web-backend.ts'
 
 interface FrontContext {
@@ -42,26 +43,35 @@ export async function runFront(context: FrontContext): Promise<number> {
     hasSecret: settings.secretHeader !== undefined,
     log,
   })
+  const published = settings.published && new PublishedFront(settings.published, directory)
   const backend = settings.isDesktop
     ? desktopBackend({ settings, address })
-    : webBackend({ settings, address, secret, onRefusal: (status) => hints.refused(status) })
+    : webBackend({
+        settings,
+        address,
+        secret,
+        onRefusal: (status) => hints.refused(status),
+        isWorking: published?.isWorking,
+      })
 
   let wasReady = false
   const isReady = async () => {
     if (wasReady) return true
     wasReady ||= await backend.isReady()
-    if (!settings.isDesktop) hints.look({ isReady: wasReady })
+    if (!settings.isDesktop && (!published || !wasReady)) hints.look({ isReady: wasReady })
     return wasReady
   }
   const tryPort = async () => {
     if (privatePort || settings.hasOwnNetwork || !(await respondsWithoutSecret(place, settings)))
       return ''
+    if (published) return published.refuseOpenPort()
     hints.exposed()
     return EXPOSED
   }
   let exposure: Promise<string> | undefined
   // Uploads have no time limit, and the node decides when to close its connections.
   const server = createServer({ requestTimeout: 0, keepAliveTimeout: 0 }, (request, response) => {
+    if (published?.receive(request, response)) return
     if (request.url !== READY_PATH) return backend.respond(request, response)
     void isReady().then(async (ready) =>
       ready ? response.end(await (exposure ??= tryPort())) : response.writeHead(503).end(),
@@ -77,8 +87,17 @@ export async function runFront(context: FrontContext): Promise<number> {
     ATELIER_PORT: String(place.port),
     ATELIER_SECRET_FILE: secretFile,
   }
-  const app = spawn('bash', ['-c', script], { stdio: 'inherit', env: { ...environment, ...given } })
-  const [code, signal] = (await once(app, 'exit')) as [number | null, NodeJS.Signals]
+  const cwd = await published?.copy
+  if (published) log(published.copyNote)
+  const app = spawn('bash', ['-c', script], {
+    stdio: 'inherit',
+    cwd,
+    env: { ...environment, ...given },
+  })
+  const ends = [once(app, 'exit'), ...(published ? [published.refusal] : [])]
+  const [code, signal] = (await Promise.race(ends)) as [number | null, NodeJS.Signals]
   if (code === 0 && !wasReady) hints.endedEarly()
+  // Nobody has asked a published app to end.
+  if (code === 0 && published) return 1
   return code ?? 128 + constants.signals[signal]
 }

@@ -9,6 +9,8 @@ export interface FrontSettings {
   readonly prefix: string
   readonly secretHeader?: string | undefined
   readonly readyPath?: string | undefined
+  /** Set for a published app, with the folder from which it was copied. A trial is its first start. */
+  readonly published?: { readonly folder: string; readonly isTrial: boolean }
 }
 
 /** The variable with the session's secret. The front moves it into a file. */
@@ -16,6 +18,9 @@ export const SECRET_VARIABLE = 'ATELIER_APP_SECRET'
 
 /** Answers with 200 once the app is ready. */
 export const READY_PATH = '/.atelier/ready'
+
+/** The status of that answer while a published app waits for its files. The node then sends them with PUT. */
+export const WANTS_FILES = 428
 
 /** The body of that answer if other accounts can use the app. */
 export const EXPOSED = 'exposed'

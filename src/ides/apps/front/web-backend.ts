@@ -17,10 +17,12 @@ interface WebDeps {
   readonly secret: string
   /** Gets the status with which the app has refused a WebSocket. */
   readonly onRefusal: (status: number) => void
+  /** Replaces the usual rule for the status with which the app is ready. */
+  readonly isWorking?: ((status: number) => boolean) | undefined
 }
 
 /** Forwards requests and WebSockets to a web app, with the path and the secret that its table asks for. */
-export function webBackend({ settings, address, secret, onRefusal }: WebDeps): Backend {
+export function webBackend({ settings, address, secret, onRefusal, isWorking }: WebDeps): Backend {
   const { prefix, secretHeader, readyPath } = settings
   const [name, scheme] = secretHeader?.split(': ') ?? []
   const added = name ? { [name.toLowerCase()]: scheme ? `${scheme} ${secret}` : secret } : {}
@@ -40,7 +42,7 @@ export function webBackend({ settings, address, secret, onRefusal }: WebDeps): B
     try {
       const signal = AbortSignal.timeout(READY_MS)
       const [{ statusCode = 500 }] = (await once(sent, 'response', { signal })) as [IncomingMessage]
-      return readyPath === undefined || statusCode < 400
+      return isWorking?.(statusCode) ?? (readyPath === undefined || statusCode < 400)
     } catch {
       return false
     } finally {

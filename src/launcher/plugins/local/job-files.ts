@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process'
 import { chmodSync, chownSync, mkdirSync, readdirSync, statSync } from 'node:fs'
 import { type FileHandle, open, stat, statfs, truncate } from 'node:fs/promises'
 import { join } from 'node:path'
+import { getuid } from 'node:process'
 import { promisify } from 'node:util'
 import type { Account } from '../../../system/accounts/accounts.ts'
 import { bytesAboveReserve } from '../../../system/files/disk-reserve.ts'
@@ -203,6 +204,10 @@ export class PrivateDirectories {
    * node:fs. Throws if this takes more than 5 s.
    */
   async remove(id: string): Promise<void> {
-    await promisify(execFile)('rm', ['-rf', '--', this.path(id)], LIMIT)
+    const run = (program: string, ...args: string[]) =>
+      promisify(execFile)(program, [...args, '--', this.path(id)], LIMIT)
+    // A job may leave read-only folders, which only root can empty as they are.
+    if (getuid?.() !== 0) await run('chmod', '-R', 'u+rwX').catch(() => undefined)
+    await run('rm', '-rf')
   }
 }

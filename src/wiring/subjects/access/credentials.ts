@@ -110,8 +110,14 @@ export function wireCredentials(
     audit,
   }
   return {
-    variablesOf: (row: Session | WorkbenchJob) =>
-      credentials.variablesOf(runOf(row), 'ide' in row ? {} : row.environment),
+    secrets,
+    variablesOf: (row: Session | WorkbenchJob) => {
+      if (!('ide' in row)) return credentials.variablesOf(runOf(row), row.environment)
+      const named = row.app?.publication?.secrets
+      return named
+        ? credentials.variablesOfApp(runOf(row), named)
+        : credentials.variablesOf(runOf(row), {})
+    },
     routes(api: Api) {
       credentialRoutes(api, routeParts)
       secretRoutes(api, { secrets, audit, clientOf })

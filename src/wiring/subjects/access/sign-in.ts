@@ -43,7 +43,7 @@ import { RememberLocks } from '../../../auth/users/remember-locks.ts'
 import { UserAccess } from '../../../auth/users/user-access.ts'
 import type { User } from '../../../auth/users/user.ts'
 import { dataPaths } from '../../../config.ts'
-import { usesProvider } from '../../../config/tables/auth-table.ts'
+import { requiredGroups, usesProvider } from '../../../config/tables/auth-table.ts'
 import type { Tickets } from '../../../credentials/kerberos/tickets.ts'
 import { PostgresAcceptedTerms } from '../../../database/stores/auth/accepted-terms.ts'
 import { PostgresOpenIdSignIns } from '../../../database/stores/auth/openid-sign-ins.ts'
@@ -118,6 +118,12 @@ export function wireSignIn(opened: OpenedNode, deps: SignInDeps) {
     firstAccounts,
     isAssigned,
     nameOf,
+    onlyReads(groups) {
+      const { reader_group: readers, required_group: required } = live.config.auth
+      const isIn = (named: typeof readers) =>
+        requiredGroups(named).some((group) => groups.includes(group))
+      return isIn(readers) && !isIn(required)
+    },
     requireAccount: (user) => requireAccount(user, live.config.auth.openid_accounts),
   })
   const ways = (): SignInWays => ({
@@ -226,6 +232,7 @@ function identifyUsers(opened: OpenedNode, deps: SignInDeps) {
     findAccount: config.auth.method === 'link' ? undefined : findAccount,
     claimsLast: () => (hasProvider ? lifetimes().absolute : undefined),
     auth: () => live.config.auth,
+    providerGroups: async (name) => (await claims.find(name))?.groups,
     listHome: (name) => deps.runInHome(name, LIST_CHANGES),
     acceptHome: (name) => changes.acceptHome(name),
     log,

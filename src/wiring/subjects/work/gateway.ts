@@ -13,13 +13,18 @@ import { PostgresUsedCodes } from '../../../database/stores/auth/used-app-codes.
 import { AtelierError } from '../../../errors.ts'
 import { IdeFiles } from '../../../gateway/ide-files/ide-files.ts'
 import { SessionProxy } from '../../../gateway/proxy/session-proxy.ts'
+import { DocumentPasses } from '../../../gateway/publications/document-passes.ts'
+import { Documents } from '../../../gateway/publications/documents.ts'
+import { PublishedApps } from '../../../gateway/publications/published-apps.ts'
 import { resolveRouting } from '../../../gateway/request-guard.ts'
 import { WebApps } from '../../../gateway/web-apps.ts'
 import type { Ides } from '../../../ides/ides.ts'
 import { SharedFiles } from '../../../ides/static-files/shared-files.ts'
 import type { Limits } from '../../../placement/limits.ts'
+import { VisitorAccess } from '../../../publications/apps/visitor-access.ts'
 import type { OpenedNode } from '../../joined-cluster.ts'
 import type { PeersSubject } from '../cluster/peers.ts'
+import type { PublicationsSubject } from '../files/publications.ts'
 import type { SessionsSubject } from './sessions.ts'
 import type { SignInSubject } from '../access/sign-in.ts'
 import type { WorkSubject } from './work.ts'
@@ -29,6 +34,7 @@ interface GatewayDeps {
   readonly sessionSubject: SessionsSubject
   readonly signIn: SignInSubject
   readonly peerSubject: PeersSubject
+  readonly publications: PublicationsSubject
   readonly ides: Ides
   readonly userLimits: Limits
   readonly apiTokens: ApiTokens
@@ -37,13 +43,48 @@ interface GatewayDeps {
   readonly server: Server
 }
 
-/** Serving sessions, their web apps and the static files of IDEs. These requests bypass the routes. */
+/** Serving sessions, their web apps, publications and the static files of IDEs. These requests bypass the routes. */
 export function wireGateway(opened: OpenedNode, deps: GatewayDeps) {
-  const { access, fence, webApps } = webAppAccess(opened, deps)
-  const sessionProxy = createSessionProxy(opened, deps, { access, webApps })
+  const { access, fence, webApps, appSignIn } = webAppAccess(opened, deps)
+  const visitors = new VisitorAccess({
+    access: deps.publications.access,
+    known: deps.publications.known,
+    signIns: deps.signIn.signIns,
+    cookie: appSignIn.cookie,
+    sessions: { get: (id) => deps.sessionSubject.sessions.lookUp(id) },
+    isSecure: deps.peerSubject.clients.isSecure,
+    domain: appSignIn.domain,
+  })
+  const sessionProxy = createSessionProxy(opened, deps, { access, webApps, visitors })
   fence.on('superseded', (id) => sessionProxy.closeSession(id))
   deps.peerSubject.links.on('cut', (other) => sessionProxy.closeNode(other))
-  return { sessionProxy, webApps, ideFiles: createIdeFiles(opened, deps, sessionProxy) }
+  const { known, waker, appSessions, visits, files } = deps.publications
+  const onError = (err: unknown) => opened.log.error({ err }, 'a request to a publication failed')
+  return {
+    sessionProxy,
+    apps: new PublishedApps({
+      ...appSignIn,
+      known,
+      visitors,
+      waker,
+      appSessions,
+      visits,
+      proxy: sessionProxy,
+      others: webApps,
+      onError,
+    }),
+    documents: new Documents({
+      ...appSignIn,
+      access: deps.publications.access,
+      files,
+      visits,
+      signIns: deps.signIn.signIns,
+      passes: new DocumentPasses(opened),
+      webDirectory: opened.webDirectory,
+      onError,
+    }),
+    ideFiles: createIdeFiles(opened, deps, sessionProxy),
+  }
 }
 
 /** Creates what gives web apps their own addresses, and the access check that it shares with the session proxy. */
@@ -75,16 +116,14 @@ function webAppAccess(
     audience: sharing,
     sessions: { get: (id) => sessions.lookUp(id) },
   })
-  const webApps = new WebApps({
+  const appSignIn = {
     domain: () => live.config.routing.app_domain,
     publicUrl: () => resolveRouting(live.config, joined).publicUrl,
     clientOf,
-    signIns,
-    access,
     cookie: appCookie,
     codes: new AppCodes({ clusterKey, used: new PostgresUsedCodes({ database }) }),
-  })
-  return { access, fence, webApps }
+  }
+  return { access, fence, appSignIn, webApps: new WebApps({ ...appSignIn, signIns, access }) }
 }
 
 function createSshAccess({ live, clusterKey }: OpenedNode, deps: GatewayDeps): SshAccess {
@@ -116,7 +155,11 @@ function createSshAccess({ live, clusterKey }: OpenedNode, deps: GatewayDeps): S
 function createSessionProxy(
   opened: OpenedNode,
   deps: GatewayDeps,
-  { access, webApps }: { readonly access: SessionAccess; readonly webApps: WebApps },
+  {
+    access,
+    webApps,
+    visitors,
+  }: { access: SessionAccess; webApps: WebApps; visitors: VisitorAccess },
 ): SessionProxy {
   const { live, log, node, hops } = opened
   const { server, ides } = deps
@@ -132,6 +175,7 @@ function createSessionProxy(
     log,
     withheld: live.config.auth.proxied_header,
     access,
+    visitors,
     sshAccess: createSshAccess(opened, deps),
     homeOf: (request) => webApps.homeOf(request),
     facts: { node, ides, secretOf, agentKeyOf },

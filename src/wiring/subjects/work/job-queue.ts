@@ -10,7 +10,7 @@ import type { BusyJobs } from '../../../jobs/reconcile/busy-jobs.ts'
 import type { JobSteps } from '../../../jobs/reconcile/job-steps.ts'
 import type { JobRequest } from '../../../jobs/workbench-job.ts'
 import type { ExternalClusters } from '../../../launcher/external-clusters.ts'
-import { GROUPS_LEVEL, isExpected } from '../../../nodes/cluster-node.ts'
+import { findOlderNode, GROUPS_LEVEL, isExpected } from '../../../nodes/cluster-node.ts'
 import { isFinal } from '../../../placement/session-state.ts'
 import type { Usage } from '../../../sessions/usage.ts'
 import type { OpenedNode } from '../../joined-cluster.ts'
@@ -72,9 +72,7 @@ export function wireJobQueue(
       if (!externalClusters.has(job.cluster)) requireServer(job, [...load.maxRequests().values()])
     },
     requireGroups: () => {
-      const older = nodes
-        .all()
-        .find((row) => row.protocolLevel < GROUPS_LEVEL && isExpected(row) && row.lostAt === null)
+      const older = findOlderNode(nodes.all(), GROUPS_LEVEL)
       if (older === undefined) return
       const message = `Sweeps, steps and retries need all nodes to be upgraded, but ${older.name} has release ${older.version}.`
       throw new AtelierError('BAD_REQUEST', message)

@@ -110,6 +110,12 @@ export function wireJobs(opened: OpenedNode, deps: JobsDeps) {
     jobTokens,
     outputs,
     requireGroups: services.queue.requireGroups,
+    /** What is kept of jobs beside their rows. */
+    stored: {
+      jobFiles: services.filesOf,
+      jobTexts: services.texts,
+      isJobComplete: (id: string) => isComplete(id, deps.work, outputs),
+    },
     routes: (api: Api) => addRoutes(api, opened, deps, services),
     tasks: jobTasks(opened, deps, services),
   }

@@ -60,6 +60,8 @@ interface SessionsDeps {
   readonly variablesOf: (session: Session) => Promise<Variables>
   /** Returns the address of this node for the command `atelier` in sessions. */
   readonly address: () => string
+  /** Returns the files of a version of a published app. */
+  readonly packOf: (version: string) => AsyncIterable<Buffer>
   /** Closes the connections that this node forwards to a session. */
   readonly closeConnections: (id: string) => void
   readonly clientOf: Clients['clientOf']
@@ -162,7 +164,18 @@ export function wireSessions(opened: OpenedNode, deps: SessionsDeps) {
 /** Creates what starts, reaches and observes the runs of sessions. */
 function runServices(
   { live, node, clusterKey, database, joined, program }: OpenedNode,
-  { work, limits, ides, versions, launcher, images, accounts, variablesOf, address }: SessionsDeps,
+  {
+    work,
+    limits,
+    ides,
+    versions,
+    launcher,
+    images,
+    accounts,
+    variablesOf,
+    address,
+    packOf,
+  }: SessionsDeps,
 ) {
   const { config } = live
   const { sessionCache } = work
@@ -194,6 +207,7 @@ function runServices(
     copies: new RowCopies({ seal: new SealedText({ clusterKey, purpose: 'copies of sessions' }) }),
     homeOf,
     runtimes: new Runtimes({ store: runtimeStore(database) }),
+    packOf,
     variablesOf,
     cluster: clusterKey.fingerprint,
     nodeCluster: own,
