@@ -20,6 +20,8 @@ import { nodeCommand } from './commands/operate/node-command.ts'
 import { noticeCommand } from './commands/operate/notice-command.ts'
 import { pamCommand } from './commands/install/pam-command.ts'
 import { pluginCommand } from './commands/services/plugin-command.ts'
+import { publicationCommand } from './commands/users/publication-command.ts'
+import { publishCommand } from './commands/users/publish-command.ts'
 import { scheduleCommand } from './commands/users/schedule-command.ts'
 import { sessionCommand } from './commands/users/session-command.ts'
 import { setupCommand } from './commands/install/setup-command.ts'
@@ -77,6 +79,8 @@ export function atelierProgram(context: CliContext): Command {
       sessionCommand(context),
       jobCommand(context),
       scheduleCommand(context),
+      publishCommand(context),
+      publicationCommand(context),
       teamCommand(context),
       secretCommand(context),
       credentialCommand(context),

@@ -7,9 +7,9 @@ import { describeCause } from '../sessions/idle/busy-cause.ts'
 import { openingPath } from '../sessions/web-apps/app-address.ts'
 import { formatTime } from '../system/formats/format-time.ts'
 import { ownCommand } from '../system/own-command.ts'
-import { connect, loginInUse, namedAtelier } from './client/connect.ts'
+import { connect, loginInUse } from './client/connect.ts'
 import { localAddressOf, type LocalOptions } from './client/local-server.ts'
-import { isLoopback } from '../system/proxy-variables.ts'
+import { browserAddress } from './client/browser-address.ts'
 import type { CliContext } from './context.ts'
 import type { JsonOption } from './describe.ts'
 import { CommandFailure } from './failure.ts'
@@ -239,18 +239,6 @@ export async function showPorts(
       ? 'This session has no web apps. Start one in the session that listens on 127.0.0.1.'
       : textTable(['PORT', 'PROGRAM', 'ADDRESS'], rows)
   print(context, options, { text, json: { items } })
-}
-
-/** Returns the address of Atelier in the user's browser, unless it is the local server. */
-function browserAddress(context: CliContext, options: Options): string | undefined {
-  const { environment } = context
-  const named = namedAtelier(environment)
-  const login = loginInUse(context, options)
-  if (login !== undefined || named === undefined) return login?.address
-  const { ATELIER_PUBLIC_URL: shown } = environment
-  // A session has its own node's address, which may differ from the address in its user's browser.
-  const isInSession = shown !== undefined && isLoopback(named.address)
-  return isInSession ? shown : named.address
 }
 
 async function ownSessions(context: CliContext, options: Options): Promise<OwnSessions> {

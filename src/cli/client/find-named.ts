@@ -22,7 +22,7 @@ export function findNamed<T extends Named>(items: readonly T[], text: string): r
 
 /** Returns the error that asks for one of several ids. `describe` helps the user to choose. */
 export function ambiguity<T extends Named>(
-  kind: 'session' | 'job' | 'schedule',
+  kind: 'session' | 'job' | 'schedule' | 'publication',
   text: string,
   { matches, describe }: { readonly matches: readonly T[]; readonly describe: (item: T) => string },
 ): CommandFailure {

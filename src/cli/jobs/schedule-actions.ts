@@ -1,3 +1,4 @@
+import type { PublishedJson } from '../../api/publications/published.ts'
 import { formatTime } from '../../system/formats/format-time.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import type { ConfigOptions } from '../options/config-options.ts'
@@ -7,6 +8,8 @@ import type { JsonOption } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
 import { OwnSchedules, type OwnSchedule } from '../client/own-schedules.ts'
 import { print, textTable } from '../print.ts'
+import { publicUrl } from '../publications/public-url.ts'
+import { type ReaderOptions, toReaders } from '../publications/publish.ts'
 import { withoutMissing } from '../options/resource-flags.ts'
 import type { UserOption } from '../options/user-option.ts'
 import { withWarnings } from './job-texts.ts'
@@ -33,7 +36,10 @@ export interface EditOptions extends JobOptions {
   readonly overlap?: string
 }
 
-export interface CreateOptions extends EditOptions, NewJobOptions {
+export interface CreateOptions extends EditOptions, NewJobOptions, ReaderOptions {
+  /** The name of the publication of its results. */
+  readonly publish?: string
+  readonly code?: boolean
   readonly paused?: boolean
 }
 
@@ -44,6 +50,12 @@ export async function createSchedule(
   const { options } = wanted
   if ((options.cron ?? options.after) === undefined)
     throw new CommandFailure('USAGE', 'Say when the schedule runs, with --cron or --after.')
+  const publishing = { name: options.publish, readers: toReaders(options), showsCode: options.code }
+  if (publishing.name === undefined && (publishing.readers ?? publishing.showsCode) !== undefined)
+    throw new CommandFailure(
+      'USAGE',
+      '--to, --everybody, --private and --code need --publish. For mail, use --send-to.',
+    )
   const { api: client, body: request } = await prepareJob(context, wanted)
   const schedules = new OwnSchedules({ client: client.waitingUpTo(SUBMIT_MS) })
   const body = {
@@ -53,6 +65,18 @@ export async function createSchedule(
     request,
   }
   const schedule = await schedules.create(body)
+  if (publishing.name !== undefined) {
+    const route = `/api/v1/schedules/${schedule.id}/publish`
+    const { publication, warnings } = (await client
+      .request('POST', route, publishing)
+      .catch(async (error: unknown) => {
+        await schedules.remove(schedule)
+        throw error
+      })) as PublishedJson
+    const address = publicUrl(context, client, options, publication)
+    for (const note of [...warnings, `Each good result will be at ${address}`])
+      context.stderr.write(`atelier: ${note}\n`)
+  }
   for (const note of warningNotes(await fetchPreview(client, request), options.kernel))
     context.stderr.write(`atelier: ${note}\n`)
   print(context, options, { text: line(schedule), json: schedule })

@@ -20,7 +20,7 @@ export interface ResourceFlags {
 }
 
 /** Adds the options of `ResourceFlags` to a command. `what` is what runs there, such as "job". */
-export function withResources(command: Command, what: 'session' | 'job' | 'jobs'): Command {
+export function withResources(command: Command, what: 'session' | 'job' | 'jobs' | 'app'): Command {
   return command
     .option('--profile <name>', `the resource profile of the ${what}`)
     .option('--cluster <name>', `the Launcher cluster that runs the ${what}`)

@@ -17,6 +17,7 @@ import {
 } from '../../jobs/schedule-actions.ts'
 import { idOnlyOption, withJobOptions, withTarget } from '../../options/job-options.ts'
 import { parseCount } from '../../options/parse-count.ts'
+import { withCode, withReaders } from '../../options/reader-options.ts'
 import { withResources } from '../../options/resource-flags.ts'
 import type { UserOption } from '../../options/user-option.ts'
 import { wordsOf } from '../../run-program.ts'
@@ -47,11 +48,19 @@ export function scheduleCommand(context: CliContext): Command {
           'atelier schedule create --after fetch.py report.qmd',
           'runs whenever that schedule has succeeded',
         ],
+        [
+          'atelier schedule create --cron @weekly weekly.ipynb --publish weekly --to @finance',
+          'this group can always open its last good result',
+        ],
         ['atelier schedule create --cron "0 2 * * *" --command nightly', 'runs an allowed command'],
       ],
     }),
   )
-  const create = withTarget(withResources(createLeaf, 'jobs'))
+  createLeaf.option(
+    '--publish <name>',
+    'publish the last good result of a notebook or report under this name',
+  )
+  const create = withCode(withReaders(withTarget(withResources(createLeaf, 'jobs'))))
     .addArgument(new Argument('[file]', 'the file to run'))
     .addArgument(
       new Argument(
