@@ -80,6 +80,16 @@ const rstudioPages = {
   format: 'iife',
 }
 
+/** The page of published notebooks. It has no origin, so it cannot load the modules of the other pages. */
+const notebookPage = {
+  entryPoints: ['src/web/publications/notebook-page/main.ts'],
+  outdir: 'dist/web/notebook',
+  bundle: true,
+  minify: true,
+  target: 'es2022',
+}
+const plotly = 'node_modules/plotly.js-dist-min/plotly.min.js'
+
 /** Travels as text with each session, so it must be short. */
 const runtimeReceiver = {
   entryPoints: { 'src/runtime-receiver': 'src/ides/runtime/receiver.ts' },
@@ -258,6 +268,9 @@ const parts = [
       for (const file of filesBelow('dist/web/assets')) {
         if (/\.(js|css)$/.test(file)) writeCompressed(join(root, file))
       }
+      await (await import('esbuild')).build({ absWorkingDir: root, ...notebookPage })
+      cpSync(join(root, plotly), join(root, notebookPage.outdir, 'plotly.js'))
+      appendFileSync(join(root, 'dist/web/licenses.md'), `\n${licenses([plotly])}`)
       return bundled
     },
   },

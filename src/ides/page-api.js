@@ -306,3 +306,8 @@ function jobDialogAddress(script, isSchedule) {
   })
   return `${location.origin}/jobs?${query}`
 }
+
+/** Returns the address of Atelier's dialog that publishes this file or folder. The dialog explains what cannot be published. */
+function publishDialogAddress(path) {
+  return `${location.origin}/publications?${new URLSearchParams({ path, from: SESSION })}`
+}

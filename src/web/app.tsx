@@ -24,11 +24,21 @@ const VersionsPage = pageLater(
   async () => (await import('./files/versions/versions-page.tsx')).VersionsPage,
 )
 
+const PublicationsPage = pageLater(
+  async () => (await import('./publications/publications-page.tsx')).PublicationsPage,
+)
+const PublicationPage = pageLater(
+  async () => (await import('./publications/publication-page.tsx')).PublicationPage,
+)
+
 const GitLinkPage = pageLater(
   async () => (await import('./git-link/git-link-page.tsx')).GitLinkPage,
 )
 const RStudioLinkPage = pageLater(
   async () => (await import('./git-link/rstudio-link-page.tsx')).RStudioLinkPage,
+)
+const FileLinkPage = pageLater(
+  async () => (await import('./file-link/file-link-page.tsx')).FileLinkPage,
 )
 
 const SshPage = pageLater(async () => (await import('./ssh/ssh-page.tsx')).SshPage)
@@ -38,6 +48,9 @@ const ClientPage = pageLater(async () => (await import('./ssh/client-page.tsx'))
 const AdminPage = pageLater(async () => (await import('./admin/admin-page.tsx')).AdminPage)
 const AdminNoticesPage = pageLater(
   async () => (await import('./admin/notices-page.tsx')).AdminNoticesPage,
+)
+const AdminPublicationsPage = pageLater(
+  async () => (await import('./publications/publications-page.tsx')).AdminPublicationsPage,
 )
 const UsagePage = pageLater(async () => (await import('./usage/usage-page.tsx')).UsagePage)
 const UsersPage = pageLater(async () => (await import('./users/users-page.tsx')).UsersPage)
@@ -56,6 +69,11 @@ export function App(): ReactNode {
         <Shell>
           <Suspense fallback={<Skeleton height={240} radius="md" aria-hidden />}>
             <Switch>
+              <Route path="/publications" component={PublicationsPage} />
+              <Route path="/publications/:id">
+                {({ id }) => <PublicationPage key={id} id={id} />}
+              </Route>
+              <Route path="/terms" component={TermsPage} />
               <Route path="/">
                 <HomePage section="sessions" />
               </Route>
@@ -73,18 +91,20 @@ export function App(): ReactNode {
               <Route path="/admin/history" component={AdminHistoryPage} />
               <Route path="/admin/usage" component={UsagePage} />
               <Route path="/admin/notices" component={AdminNoticesPage} />
+              <Route path="/admin/publications" component={AdminPublicationsPage} />
               <Route path="/admin/users" component={UsersPage} />
               <Route path="/admin/user" component={UserPage} />
               <Route path="/admin/audit" component={AuditPage} />
               <Route path="/history" component={HistoryPage} />
               <Route path="/cluster" component={ClusterPage} />
-              <Route path="/terms" component={TermsPage} />
               <Route path="/settings" component={SettingsPage} />
               {/* JupyterHub's addresses, which the generators of such links write. */}
               <Route path="/hub/user-redirect/git-pull" component={GitLinkPage} />
               <Route path="/user-redirect/git-pull" component={GitLinkPage} />
               <Route path="/hub/user-redirect/rstudio" component={RStudioLinkPage} />
               <Route path="/user-redirect/rstudio" component={RStudioLinkPage} />
+              <Route path="/hub/user-redirect/*" component={FileLinkPage} />
+              <Route path="/user-redirect/*" component={FileLinkPage} />
               <Route path="/client" component={ClientPage} />
               <Route path="/sessions/:id/ssh">{({ id }) => <SshPage id={id} />}</Route>
               <Route path="/sessions/:id">{({ id }) => <StartPage key={id} id={id} />}</Route>

@@ -100,6 +100,7 @@ const INDEPENDENT = [
   'shortcuts.skip_npm',
   'page_parts.serve_parts',
   'pages.explain_missing_puller',
+  'share_links.set_share_url',
   'colleagues.answer_pages',
   'shared_folders.follow_links',
 ]

@@ -9,22 +9,24 @@ window._JUPYTERLAB ??= {}
 window._JUPYTERLAB.atelier = {
   init: async (scope) => void (shared = scope),
   async get() {
-    const [application, apputils, mainmenu, notebook, settings, widgets] = await Promise.all(
-      [
-        '@jupyterlab/application',
-        '@jupyterlab/apputils',
-        '@jupyterlab/mainmenu',
-        '@jupyterlab/notebook',
-        '@jupyterlab/settingregistry',
-        '@lumino/widgets',
-      ].map(sharedModule),
-    )
+    const [application, apputils, filebrowser, mainmenu, notebook, settings, widgets] =
+      await Promise.all(
+        [
+          '@jupyterlab/application',
+          '@jupyterlab/apputils',
+          '@jupyterlab/filebrowser',
+          '@jupyterlab/mainmenu',
+          '@jupyterlab/notebook',
+          '@jupyterlab/settingregistry',
+          '@lumino/widgets',
+        ].map(sharedModule),
+      )
     checkSettingsFaster(settings.DefaultSchemaValidator?.prototype)
     guardFileChanged(apputils)
     const plugins = [
       routePlugin,
       htmlViewerScript.plugin,
-      menuPlugin(mainmenu, apputils, widgets),
+      menuPlugin(mainmenu, filebrowser, apputils, widgets),
       watchPlugin(application, apputils, widgets),
       userExtensionsPlugin(apputils, notebook, widgets),
       sharedFoldersPlugin(apputils),
@@ -64,15 +66,22 @@ const routePlugin = {
 }
 
 /** Adds the menu "Atelier". */
-function menuPlugin({ IMainMenu }, { Dialog, Notification }, { Menu, Widget }) {
+function menuPlugin(
+  { IMainMenu },
+  { IFileBrowserFactory },
+  { Dialog, Notification },
+  { Menu, Widget },
+) {
   return {
     id: 'atelier:menu',
     autoStart: true,
     requires: [IMainMenu],
-    activate(app, mainMenu) {
+    optional: [IFileBrowserFactory],
+    activate(app, mainMenu, browsers) {
       const { commands } = app
       versionsScript.addVersionsCommand(app, { Dialog, Notification, Widget })
       jobsScript.addJobCommands(app, { Dialog, Notification })
+      publishScript.addPublishCommands(app, { Dialog, Notification }, browsers)
       commands.addCommand('atelier:home', {
         label: 'My Sessions',
         // Reuses the tab that it opened before.
@@ -88,7 +97,7 @@ function menuPlugin({ IMainMenu }, { Dialog, Notification }, { Menu, Widget }) {
       })
       const menu = new Menu({ commands })
       menu.title.label = 'Atelier'
-      for (const name of ['home', 'keep', 'job', 'schedule', 'versions'])
+      for (const name of ['home', 'keep', 'job', 'schedule', 'publish', 'versions'])
         menu.addItem({ command: `atelier:${name}` })
       mainMenu.addMenu(menu, true, { rank: 2000 })
     },

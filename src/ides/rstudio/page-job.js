@@ -1,4 +1,4 @@
-// Runs in RStudio's page, and submits the open file as a job. It uses page-api.js. `HOME` is the user's home directory.
+// Runs in RStudio's page, and submits the open file as a job or publishes it. It uses page-api.js. `HOME` is the user's home directory.
 
 /** The tab of the open document. It has the path as a title, and a star while there are unsaved changes. */
 const OPEN_TAB = '.rstudio_source_panel .gwt-TabLayoutPanelTab-selected'
@@ -6,14 +6,25 @@ const OPEN_TAB = '.rstudio_source_panel .gwt-TabLayoutPanelTab-selected'
 /** The largest text that the API takes. */
 const TEXT_BYTES = 512 * 1024
 
-/** Submits the open file with the folder, the R, the Python and the resources of this session, and returns the job. Throws the reason if it cannot. */
-async function submitOpenFile() {
+/** Returns the path of the open file. Throws if there is none, or if it has unsaved changes. */
+function savedPath(purpose, reason) {
   const tab = document.querySelector(OPEN_TAB)
   const path = tab?.querySelector('[title^="~/"], [title^="/"]')?.title
-  if (tab === null) throw new Error('Open the file that you want to run as a job.')
+  if (tab === null) throw new Error(`Open the file that you want to ${purpose}.`)
   if (path === undefined || tab.innerText.trim().endsWith('*')) {
-    throw new Error('Save the file first, because a job runs what is saved.')
+    throw new Error(`Save the file first, because ${reason}.`)
   }
+  return path
+}
+
+function publishOpenFile() {
+  const path = savedPath('publish', 'Atelier publishes what is saved')
+  window.open(publishDialogAddress(inHome(path)), '_blank')
+}
+
+/** Submits the open file with the folder, the R, the Python and the resources of this session, and returns the job. Throws the reason if it cannot. */
+async function submitOpenFile() {
+  const path = savedPath('run as a job', 'a job runs what is saved')
   const { r, python, programs, cluster, profile, options } = await ask(
     'GET',
     `/sessions/${SESSION}`,

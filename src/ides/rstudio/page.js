@@ -201,8 +201,13 @@ function start() {
     title: 'Submit the open file as a job',
     onclick: () => attempt(runAsJob),
   })
+  const publish = element('button', {
+    textContent: 'Publish…',
+    title: 'Publish the open file',
+    onclick: () => attempt(publishOpenFile),
+  })
   const links = element('nav')
-  links.append(job, link)
+  links.append(job, publish, link)
   host
     .attachShadow({ mode: 'open' })
     .append(element('style', { textContent: STYLE }), links, messages)

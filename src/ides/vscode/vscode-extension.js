@@ -46,6 +46,7 @@ exports.activate = ({ subscriptions, globalState }) => {
     ),
     commands.registerCommand('atelier.job', () => openJobDialog(false)),
     commands.registerCommand('atelier.schedule', () => openJobDialog(true)),
+    commands.registerCommand('atelier.publish', openPublishDialog),
   )
 }
 
@@ -53,13 +54,29 @@ async function openJobDialog(isSchedule) {
   const file = window.activeNotebookEditor?.notebook ?? window.activeTextEditor?.document
   if (file?.uri.scheme !== 'vscode-remote')
     return window.showErrorMessage('Open the saved file that you want to run as a job.')
-  if (file.isDirty) {
-    const question = 'Save the file? A job runs what is saved.'
+  const { path } = file.uri
+  await saveAndOpen(path, 'A job runs what is saved.', jobDialogAddress(path, isSchedule))
+}
+
+/** Menus pass their file or folder. The command palette passes nothing. */
+async function openPublishDialog(uri = window.tabGroups.activeTabGroup.activeTab?.input?.uri) {
+  if (uri?.scheme !== 'vscode-remote')
+    return window.showErrorMessage('Open the saved file that you want to publish.')
+  await saveAndOpen(uri.path, 'Atelier publishes what is saved.', publishDialogAddress(uri.path))
+}
+
+/** Offers to save the changes of a file, or of the files in a folder, and then opens a dialog of Atelier. */
+async function saveAndOpen(path, reason, address) {
+  for (const file of [...workspace.notebookDocuments, ...workspace.textDocuments]) {
+    const { scheme, path: filePath } = file.uri
+    if (!file.isDirty || scheme !== 'vscode-remote' || !`${filePath}/`.startsWith(`${path}/`))
+      continue
+    const question = `Save ${filePath === path ? 'the file' : filePath}? ${reason}`
     if (!(await window.showWarningMessage(question, { modal: true }, 'Save'))) return
     if (!(await file.save())) return
   }
   // As a Uri, the address would lose the encoding of its query.
-  await commands.executeCommand('vscode.open', jobDialogAddress(file.uri.path, isSchedule))
+  await commands.executeCommand('vscode.open', address)
 }
 
 /** The ends and stops about which the user was told. */

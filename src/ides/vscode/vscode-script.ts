@@ -2,6 +2,18 @@ import { shellWords } from '../../system/program-text.ts'
 import type { IdeContext } from '../ide.ts'
 import { sessionScript } from '../session-script.ts'
 
+const JOB_ITEMS = ['atelier.job', 'atelier.schedule'].map((command) => ({
+  command,
+  when: String.raw`resourceExtname =~ /^\.(r|py|sh|bash|sbatch|slurm|ipynb|qmd|rmd)$/i`,
+  group: 'atelier',
+}))
+
+const PUBLISH_ITEM = {
+  command: 'atelier.publish',
+  when: 'resourceScheme == vscode-remote',
+  group: 'atelier',
+}
+
 const MANIFEST = {
   name: 'atelier',
   displayName: 'Atelier',
@@ -16,13 +28,11 @@ const MANIFEST = {
       { command: 'atelier.keep', title: 'Keep This Session for 8 Hours', category: 'Atelier' },
       { command: 'atelier.job', title: 'Run as Job…', category: 'Atelier' },
       { command: 'atelier.schedule', title: 'Schedule…', category: 'Atelier' },
+      { command: 'atelier.publish', title: 'Publish…', category: 'Atelier' },
     ],
     menus: {
-      'editor/title': ['atelier.job', 'atelier.schedule'].map((command) => ({
-        command,
-        when: String.raw`resourceExtname =~ /^\.(r|py|sh|bash|sbatch|slurm|ipynb|qmd|rmd)$/i`,
-        group: 'atelier',
-      })),
+      'editor/title': [...JOB_ITEMS, PUBLISH_ITEM],
+      'explorer/context': [PUBLISH_ITEM],
     },
   },
 }

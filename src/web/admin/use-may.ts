@@ -13,6 +13,7 @@ export const ADMIN_PAGES = [
   { to: '/admin/users', title: 'Users', right: 'view' },
   { to: '/admin/usage', title: 'Usage', right: 'usage' },
   { to: '/admin/history', title: 'History', right: 'view' },
+  { to: '/admin/publications', title: 'Publications', right: undefined },
   { to: '/admin/notices', title: 'Notices', right: undefined },
   { to: '/admin/audit', title: 'Audit log', right: 'audit' },
   { to: '/cluster', title: 'Cluster', right: undefined },

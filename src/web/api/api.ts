@@ -62,7 +62,7 @@ export class Api {
     path: string,
     options: RequestOptions = {},
   ): Promise<T> {
-    const response = await this.#send(method, path, options)
+    const response = await this.#send(method, API + path, options)
     this.#deps.clock.observe(response.headers.get('date'))
     const text = await response.text().catch(() => '')
     if (response.ok) return (text === '' ? null : JSON.parse(text)) as T
@@ -71,13 +71,13 @@ export class Api {
     throw error
   }
 
-  /** Reads at most `most` bytes of a file. `size` is that of the whole file, and `version` its ETag. */
+  /** Reads at most `most` bytes at a whole address. `size` is that of the whole file, and `version` its ETag. */
   async readPart(
-    path: string,
+    address: string,
     { from, most, signal }: { from: number; most: number; signal?: AbortSignal },
   ): Promise<{ bytes: Uint8Array; size: number; version: string | null }> {
     const range = `bytes=${from}-${from + most - 1}`
-    const response = await this.#send('GET', path, { range, ...(signal && { signal }) })
+    const response = await this.#send('GET', address, { range, ...(signal && { signal }) })
     // An empty file has no first byte.
     if (response.status === 416) return { bytes: new Uint8Array(), size: 0, version: null }
     if (!response.ok) {
@@ -93,7 +93,7 @@ export class Api {
 
   /** Opens a stream of server-sent events. Unlike the browser's EventSource, it sends the page's key. */
   events(path: string): Source {
-    return fetchedEvents((signal) => this.#send('GET', path, { signal }))
+    return fetchedEvents((signal) => this.#send('GET', API + path, { signal }))
   }
 
   async #send(
@@ -106,7 +106,7 @@ export class Api {
       throw new ApiError('BAD_REQUEST', 400, 'This address is invalid. Reload the page.')
     }
     try {
-      return await this.#deps.fetch(API + path, {
+      return await this.#deps.fetch(path, {
         method,
         headers: {
           accept: 'application/json',

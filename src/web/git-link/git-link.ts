@@ -16,7 +16,8 @@ export interface GitLink {
 }
 
 /** The beginning of the addresses at which JupyterLab and Jupyter Notebook show files. */
-const FILE_PAGE = /^\/?(?:(?:lab|doc|retro)\/(?:workspaces\/[^/]+\/)?)?(?:tree|notebooks|edit)\//
+export const FILE_PAGE =
+  /^\/?(?:(?:lab|doc|retro)\/(?:workspaces\/[^/]+\/)?)?(?:tree|notebooks|edit)\//
 
 /** Returns the link with this query, or what is wrong with it. Anyone can write such a link. */
 export function readGitLink(search: string): GitLink | { readonly problem: string } {

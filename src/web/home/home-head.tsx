@@ -7,13 +7,14 @@ import { useUnfinishedCount } from '../jobs/list/use-job-list.ts'
 import { useSchedules } from '../schedules/use-schedules.ts'
 import styles from './home-head.module.css'
 
-export type HomeSection = 'sessions' | 'jobs' | 'schedules' | 'files'
+export type HomeSection = 'sessions' | 'jobs' | 'schedules' | 'files' | 'publications'
 
 const SECTION_TITLES: Readonly<Record<HomeSection, string>> = {
   sessions: 'Sessions',
   jobs: 'Jobs',
   schedules: 'Schedules',
   files: 'Files',
+  publications: 'Publications',
 }
 
 /** The head of a part of the home page: tabs for all parts, each with a count, and the actions of this part. */
@@ -62,6 +63,7 @@ function Tabs({ section }: { section?: HomeSection }): ReactNode {
         <Count count={schedules} what="on" />
       </Tab>
       <Tab to="/files" title="Files" isHere={section === 'files'} />
+      <Tab to="/publications" title="Publications" isHere={section === 'publications'} />
     </nav>
   )
 }

@@ -6,6 +6,7 @@ import {
   IconDeviceLaptop,
   IconFileText,
   IconHandStop,
+  IconShare2,
   IconTrash,
 } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
@@ -16,6 +17,7 @@ import { useLimits } from '../api/queries.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { labelOf } from '../ides/ide-title.ts'
 import { MoreMenu } from '../list/more-menu.tsx'
+import { manageAddress } from '../publications/addresses.ts'
 import { CopyButton } from '../shell/copy-button.tsx'
 import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
 import { LogText } from '../start/log-text.tsx'
@@ -29,11 +31,21 @@ export function RunningMenu({ session }: { session: SessionView }): ReactNode {
   const [keeping, keep] = useDisclosure(false)
   const [showingApps, showApps] = useDisclosure(false)
   const hasSsh = useLimits().data?.ssh === true
-  const isReady = session.state === 'Active' || session.state === 'Idle'
+  const { state, publication } = session
+  const isReady = (state === 'Active' || state === 'Idle') && publication === undefined
   return (
     <>
       <MoreMenu name={labelOf(session)}>
-        {canServe(session) && (
+        {publication !== undefined && (
+          <Menu.Item
+            component={Link}
+            href={manageAddress(publication)}
+            leftSection={<IconShare2 size={16} />}
+          >
+            Manage the publication
+          </Menu.Item>
+        )}
+        {canServe(session) && publication === undefined && (
           <Menu.Item leftSection={<IconAppWindow size={16} />} onClick={showApps.open}>
             Web apps…
           </Menu.Item>

@@ -63,7 +63,7 @@ async function findLatestResult(
 
 /** False also if the output has expired. */
 function hasEndedEarly(api: Api, { id, outputBytes }: JobView): Promise<boolean> {
-  const path = `/jobs/${id}/output?from=${Math.max(0, (outputBytes ?? 0) - TAIL_BYTES)}`
+  const path = `/api/v1/jobs/${id}/output?from=${Math.max(0, (outputBytes ?? 0) - TAIL_BYTES)}`
   return api.readPart(path, { from: 0, most: TAIL_BYTES }).then(
     ({ bytes }) => ENDED_EARLY.test(new TextDecoder().decode(bytes)),
     () => false,

@@ -1,8 +1,10 @@
 import { Group, Menu, Text } from '@mantine/core'
 import { useDisclosure } from '@mantine/hooks'
-import { IconEdit, IconHistory, IconPlayerPlay, IconTrash } from '@tabler/icons-react'
+import { IconEdit, IconHistory, IconPlayerPlay, IconShare2, IconTrash } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
+import { hasDocument } from '../../jobs/requests/job-result.ts'
+import { publishAddress } from '../publications/addresses.ts'
 import { MoreMenu } from '../list/more-menu.tsx'
 import rows from '../list/rows.module.css'
 import { QuestionDialog } from '../shell/question-dialog.tsx'
@@ -41,6 +43,15 @@ export function ScheduleActions({
         >
           Show runs
         </Menu.Item>
+        {hasDocument(schedule.request.kind) && (
+          <Menu.Item
+            component={Link}
+            href={publishAddress({ schedule: id })}
+            leftSection={<IconShare2 size={16} />}
+          >
+            Publish…
+          </Menu.Item>
+        )}
         <Menu.Item leftSection={<IconEdit size={16} />} onClick={edit.open}>
           Edit…
         </Menu.Item>

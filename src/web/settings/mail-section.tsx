@@ -22,6 +22,10 @@ const CHOICES: Readonly<Record<WarningKind, { label: string; description: string
     label: 'Lapsed connections',
     description: 'If you must connect to a service again.',
   },
+  publications: {
+    label: 'Publications',
+    description: 'If a published app fails, or the result of a schedule is not published.',
+  },
   disks: { label: 'Full disks', description: 'Before the disk of the home directories is full.' },
 }
 

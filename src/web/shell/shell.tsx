@@ -1,7 +1,7 @@
 import { Skeleton } from '@mantine/core'
 import { useDisclosure } from '@mantine/hooks'
 import { type ReactNode, useEffect, useState } from 'react'
-import { useLocation, Link } from 'wouter'
+import { useLocation, Link, Redirect } from 'wouter'
 import { useMe } from '../api/queries.ts'
 import type { Me } from '../api/session-view.ts'
 import { CredentialWarning } from '../credentials/credentials-section.tsx'
@@ -21,9 +21,30 @@ import { UserMenu } from './user-menu.tsx'
 
 /** The frame around all pages for signed-in users, which receives the server's events. */
 export function Shell({ children }: { children: ReactNode }): ReactNode {
+  const me = useMe().data
+  return me?.onlyReads ? (
+    <ReaderShell me={me}>{children}</ReaderShell>
+  ) : (
+    <FullShell>{children}</FullShell>
+  )
+}
+
+/** For users who can only open publications. */
+function ReaderShell({ me, children }: { me: Me; children: ReactNode }): ReactNode {
+  const [path] = useLocation()
+  if (!/^\/(?:publications|terms)(?:\/|$)/.test(path))
+    return <Redirect to="/publications" replace />
+  return (
+    <>
+      <Header me={me} />
+      <Main>{children}</Main>
+    </>
+  )
+}
+
+function FullShell({ children }: { children: ReactNode }): ReactNode {
   const me = useMe()
   const { lost, retry } = useServerEvents()
-  const [path] = useLocation()
   const [helping, help] = useDisclosure(false)
   useShortcuts({ '?': help.open })
   return (
@@ -38,13 +59,20 @@ export function Shell({ children }: { children: ReactNode }): ReactNode {
       {me.data?.accessEndsAt != null && (
         <AccessEndWarning endsAt={me.data.accessEndsAt} isDoubted={me.data.mustSignInAgain} />
       )}
-      <ErrorBoundary key={path}>
-        <main id="main" tabIndex={-1} className={styles['main']}>
-          <TermsGate>{children}</TermsGate>
-        </main>
-      </ErrorBoundary>
+      <Main>{children}</Main>
       <ShortcutsDialog opened={helping} onClose={help.close} />
     </>
+  )
+}
+
+function Main({ children }: { children: ReactNode }): ReactNode {
+  const [path] = useLocation()
+  return (
+    <ErrorBoundary key={path}>
+      <main id="main" tabIndex={-1} className={styles['main']}>
+        <TermsGate>{children}</TermsGate>
+      </main>
+    </ErrorBoundary>
   )
 }
 
@@ -72,7 +100,7 @@ function ConnectionBanner({ lost, onRetry }: { lost: boolean; onRetry: () => voi
 }
 
 /** The header of all pages for signed-in users; `me` is undefined until known. */
-function Header({ me, onShortcuts }: { me: Me | undefined; onShortcuts: () => void }): ReactNode {
+function Header({ me, onShortcuts }: { me: Me | undefined; onShortcuts?: () => void }): ReactNode {
   const { name, isKnown } = useSite()
   return (
     <header className={styles['header']}>

@@ -23,7 +23,13 @@ import { useSite } from '../site/use-site.ts'
 import styles from './shell.module.css'
 
 /** The user menu, with the pages that are not on the home page and the sign-out. */
-export function UserMenu({ me, onShortcuts }: { me: Me; onShortcuts: () => void }): ReactNode {
+export function UserMenu({
+  me,
+  onShortcuts,
+}: {
+  me: Me
+  onShortcuts: (() => void) | undefined
+}): ReactNode {
   const signOut = useSignOut()
   const { helpUrl, hasTerms } = useSite()
   const [firstPage] = useAdminPages()
@@ -46,17 +52,21 @@ export function UserMenu({ me, onShortcuts }: { me: Me; onShortcuts: () => void 
       </Menu.Target>
       <Menu.Dropdown>
         <Menu.Label>
-          {me.user}, {me.roles?.join(', ') || me.role}
+          {me.user}, {me.onlyReads ? 'reader' : me.roles?.join(', ') || me.role}
         </Menu.Label>
-        <Menu.Item component={Link} href="/settings" leftSection={<IconSettings size={16} />}>
-          Settings
-        </Menu.Item>
-        <Menu.Item component={Link} href="/tokens" leftSection={<IconKey size={16} />}>
-          API tokens
-        </Menu.Item>
-        <Menu.Item component={Link} href="/history" leftSection={<IconHistory size={16} />}>
-          History
-        </Menu.Item>
+        {!me.onlyReads && (
+          <>
+            <Menu.Item component={Link} href="/settings" leftSection={<IconSettings size={16} />}>
+              Settings
+            </Menu.Item>
+            <Menu.Item component={Link} href="/tokens" leftSection={<IconKey size={16} />}>
+              API tokens
+            </Menu.Item>
+            <Menu.Item component={Link} href="/history" leftSection={<IconHistory size={16} />}>
+              History
+            </Menu.Item>
+          </>
+        )}
         {firstPage !== undefined && (
           <Menu.Item component={Link} href={firstPage.to} leftSection={<IconDashboard size={16} />}>
             {firstPage.title}
@@ -67,9 +77,11 @@ export function UserMenu({ me, onShortcuts }: { me: Me; onShortcuts: () => void 
             Cluster
           </Menu.Item>
         )}
-        <Menu.Item leftSection={<IconKeyboard size={16} />} onClick={onShortcuts}>
-          Keyboard shortcuts
-        </Menu.Item>
+        {onShortcuts && (
+          <Menu.Item leftSection={<IconKeyboard size={16} />} onClick={onShortcuts}>
+            Keyboard shortcuts
+          </Menu.Item>
+        )}
         <Menu.Item
           component="a"
           href={manualPage(path)}
@@ -116,6 +128,8 @@ const PARTS: readonly (readonly [path: RegExp, address: string])[] = [
   [/^\/jobs/, '/manual/users/jobs.html'],
   [/^\/schedules/, '/manual/users/jobs.html#schedules'],
   [/^\/files/, '/manual/users/files.html'],
+  [/^\/publications/, '/manual/users/publishing.html'],
+  [/^\/admin\/publications/, '/manual/administrators/publishing.html'],
   [/^\/tokens/, '/manual/users/api.html'],
   [/^\/client|\/ssh$/, '/manual/users/ssh.html'],
   [/^\/hub\//, '/manual/users/notebooks.html#links-that-open-a-repository'],

@@ -1,6 +1,7 @@
 import {
   IconAlertTriangle,
   IconArchive,
+  IconBook,
   IconCircleCheck,
   IconCircleOff,
   IconClockOff,
@@ -18,6 +19,7 @@ const LOOKS: Readonly<Record<UserJson['access'], SignLook & { readonly word: str
   denied: { word: 'Ended by provider', icon: IconCircleOff, tone: 'quiet' },
   expired: { word: 'Expired', icon: IconClockOff, tone: 'quiet' },
   refused: { word: 'Refused', icon: IconCircleOff, tone: 'quiet' },
+  reader: { word: 'Only reads', icon: IconBook, tone: 'quiet' },
   former: { word: 'Former user', icon: IconArchive, tone: 'quiet' },
   unknown: { word: 'Unknown', icon: IconHelpCircle, tone: 'warn' },
 }

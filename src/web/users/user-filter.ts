@@ -30,11 +30,12 @@ export const ACCESS_CHOICES: readonly Choice[] = [
   { value: '', label: 'Any access', has: () => true },
   { value: 'admitted', label: 'With access', has: ({ access }) => access === 'admitted' },
   { value: 'administrators', label: 'Administrators', has: ({ role }) => role === 'administrator' },
+  { value: 'readers', label: 'Only reading', has: ({ access }) => access === 'reader' },
   { value: 'locked', label: 'Locked', has: ({ access }) => access === 'locked' },
   {
     value: 'none',
     label: 'Without access',
-    has: ({ access }) => access !== 'admitted' && access !== 'unknown',
+    has: ({ access }) => !['admitted', 'reader', 'unknown'].includes(access),
   },
 ]
 

@@ -25,6 +25,15 @@ async function chooseInMenu(page: Page, item: string): Promise<void> {
   await page.getByText(item).click()
 }
 
+/** Returns the path and the session with which `act` opens the dialog "Publish". */
+async function publishedBy(act: () => Promise<void>): Promise<object> {
+  const tab = await newTabAfter(act)
+  await tab.waitForURL(({ pathname }) => pathname === '/publications')
+  const query = new URL(tab.url()).searchParams
+  await tab.close()
+  return { path: query.get('path'), from: query.get('from') }
+}
+
 async function scheduledScript(): Promise<string | null | undefined> {
   const { body } = await user.request<{ items: ScheduleJson[] }>('GET', '/api/v1/schedules')
   return body.items[0]?.request.script
@@ -60,6 +69,15 @@ t.test('a notebook becomes a schedule in JupyterLab, which follows its moves', a
   await page.getByRole('dialog').getByRole('button', { name: 'Rename' }).click()
   await page.getByRole('button', { name: 'Update schedules' }).click()
   await until(async () => (await scheduledScript()) === join(home, 'study/sales.ipynb'))
+  await page.locator('.jp-Notebook .cm-content').first().fill('year = 2027')
+  const published = await publishedBy(async () => {
+    await page.locator('.jp-BreadCrumbs-home').click()
+    await page.locator('.jp-DirListing-item', { hasText: 'study' }).click({ button: 'right' })
+    await page.getByRole('menuitem', { name: 'Publish…' }).click()
+    await page.getByRole('dialog').getByRole('button', { name: 'Save' }).click()
+  })
+  t.strictSame(published, { path: join(home, 'study'), from: session.id }, 'a folder is published')
+  t.match(await shell('cat study/sales.ipynb'), 'year = 2027', 'with its changes')
   await page.close()
 
   await tab.goto(`${user.address}/files`)
@@ -86,7 +104,7 @@ t.test('a notebook becomes a schedule in JupyterLab, which follows its moves', a
   await tab.close()
 })
 
-t.test('Notebook opens the same dialog, which also knows the parameters of reports', async () => {
+t.test('Notebook opens the same dialog, which also knows the parameters of reports', async (t) => {
   await write('n.ipynb', parameterNotebook('n = 1'))
   await write('a.Rmd', '---\nparams:\n  since: !r Sys.Date()\n  region: {value: North}\n---\n')
   const notebook = new NotebookPage(await browser.context.newPage())
@@ -99,12 +117,15 @@ t.test('Notebook opens the same dialog, which also knows the parameters of repor
   await tab.getByText('n = 1').waitFor()
   await tab.getByRole('textbox', { name: 'Script or notebook' }).fill('~/a.Rmd')
   for (const text of ['since = Sys.Date()', 'region = North']) await tab.getByText(text).waitFor()
+  const published = await publishedBy(() => chooseInMenu(notebook.page, 'Publish…'))
+  t.match(published, { path: join(home, 'n.ipynb') }, 'the open file is published')
   await Promise.all([tab.close(), notebook.page.close()])
 })
 
 t.test("VS Code runs the open file as a job, with the session's Python", async (t) => {
   const name = 'R&D #1 100%.py'
   await write(name, 'import sys; print("runs in", sys.prefix)')
+  await write('.vscode/settings.json', '{ "files.autoSave": "off" }')
   await shell('python3 -m venv --without-pip .virtualenvs/chosen')
   const python = join(home, '.virtualenvs/chosen/bin/python')
   const { body } = await user.request<{ items: { id: string }[] }>(
@@ -125,6 +146,23 @@ t.test("VS Code runs the open file as a job, with the session's Python", async (
   await tab.getByText(`runs in ${home}/.virtualenvs/chosen`).waitFor()
   const job = await user.request<JobJson>('GET', `/api/v1${new URL(tab.url()).pathname}`)
   t.match(job.body, { script: join(home, name), python: id })
+
+  await page.getByText('runs in').click()
+  await page.keyboard.type('changed')
+  const published = await publishedBy(async () => {
+    await page.getByRole('treeitem', { name }).click({ button: 'right' })
+    await page.getByRole('menuitem', { name: 'Publish…' }).hover()
+    await page.keyboard.press('Enter')
+    await page.getByRole('dialog').getByRole('button', { name: 'Save' }).click()
+  })
+  t.strictSame(published, { path: join(home, name), from: session.id }, 'the file is published')
+  t.match(await shell('cat R*.py'), 'changed', 'with its changes')
+  const fromPalette = await publishedBy(async () => {
+    await page.keyboard.press('F1')
+    await page.keyboard.type('Atelier: Publish')
+    await page.locator('.quick-input-list').getByText('Atelier: Publish…').click()
+  })
+  t.strictSame(fromPalette, published, 'also from the command palette')
 })
 
 t.test('Enter in the value of a secret saves it', async (t) => {

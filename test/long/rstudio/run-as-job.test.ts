@@ -12,7 +12,7 @@ writeLines(paste(round(p, 4), basename(getwd()), getOption("profile"), Sys.geten
 `
 
 t.test('"Run as Job" computes what "Source" does', async (t) => {
-  const { account, user, start, write } = await rstudioUser(t)
+  const { account, context, user, start, write } = await rstudioUser(t)
   await write({
     '.Rprofile': 'options(profile = "home")\n',
     'plain/.Rprofile': 'options(profile = "plain")\n',
@@ -51,11 +51,20 @@ t.test('"Run as Job" computes what "Source" does', async (t) => {
   t.equal(await compare(inProject, 'after setwd()'), '0.5688 scripts study 2')
   await inProject.page.close()
 
-  const { rstudio } = await start({ folder: join(account.home, 'plain') })
+  const { rstudio, session } = await start({ folder: join(account.home, 'plain') })
   await compare(rstudio, 'without a project')
   await rstudio.value('setwd("~/study")')
   await compare(rstudio, 'after setwd() without a project')
   await rstudio.enter('.rs.api.restartSession("cat(6 * 7, \'again\')")')
   await rstudio.untilOutput('42 again')
   await compare(rstudio, 'after a restart of R')
+
+  const [tab] = await Promise.all([
+    context.waitForEvent('page'),
+    rstudio.page.getByRole('button', { name: 'Publish…' }).click(),
+  ])
+  await tab.waitForURL(({ pathname }) => pathname === '/publications')
+  const query = new URL(tab.url()).searchParams
+  t.equal(query.get('path'), join(account.home, 'study/scripts/fit.R'), 'the file is published')
+  t.equal(query.get('from'), session.id)
 })

@@ -32,6 +32,7 @@ IN_EXTENSION = [
     "static_files.add_lasting_addresses",
     "pages.add_user_extensions",
     "pages.explain_missing_puller",
+    "share_links.set_share_url",
     "page_parts.serve_parts",
     "shared_folders.share_files",
     "shared_folders.follow_links",

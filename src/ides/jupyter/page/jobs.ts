@@ -1,37 +1,27 @@
 // Opens Atelier's dialog for a job or schedule of the open file, and offers to update schedules after a move.
+import type * as dialogs from './dialogs.ts'
 import type { App, AppUtils } from './jupyterlab.ts'
 import type { findRoot } from './paths.ts'
 
 // From page-api.js.
 declare function ask<T>(method: 'POST', path: string, body: object): Promise<T>
 declare function jobDialogAddress(path: string, isSchedule: boolean): string
+// From dialogs.ts.
+declare const dialogsScript: typeof dialogs
 // From paths.ts.
 declare const pathsScript: { readonly findRoot: typeof findRoot }
 
 const LABELS = { 'atelier:job': 'Run as Job…', 'atelier:schedule': 'Schedule…' }
 
-export function addJobCommands(app: App, { Dialog, Notification }: AppUtils): void {
-  const confirm = async (title: string, body: string, label: string) => {
-    const buttons = [Dialog.cancelButton(), Dialog.okButton({ label })]
-    return (await new Dialog({ title, body, buttons }).launch()).button.accept
-  }
-  const report = ({ message }: Error) => void Notification.error(message, { autoClose: false })
+export function addJobCommands(app: App, utils: AppUtils): void {
+  const { confirm, reporter, saveAndOpen } = dialogsScript
+  const report = reporter(utils)
 
   const openDialog = async (isSchedule: boolean) => {
-    const context = app.shell.currentWidget?.context
-    if (context === undefined) return
-    if (context.model.dirty) {
-      if (!(await confirm('Save the file?', 'A job runs what is saved.', 'Save'))) return
-      await context.save()
-    }
-    const address = jobDialogAddress((await pathsScript.findRoot(app)) + context.path, isSchedule)
-    const open = () => window.open(address, '_blank')
-    // Browsers open a tab only soon after a click, and a save can take longer.
-    if (
-      open() === null &&
-      (await confirm('The file is saved', 'The dialog opens in a new tab.', 'Open'))
-    )
-      open()
+    const path = app.shell.currentWidget?.context?.path
+    if (path === undefined) return
+    const toAddress = (script: string) => jobDialogAddress(script, isSchedule)
+    await saveAndOpen(app, utils, { path, reason: 'A job runs what is saved.', toAddress })
   }
 
   const followMove = async (from: string, to: string) => {
@@ -42,7 +32,7 @@ export function addJobCommands(app: App, { Dialog, Notification }: AppUtils): vo
         preview,
       })
     const names = (await send(true)).items.map(({ name }) => name).join(', ')
-    if (names && (await confirm('Schedules use the old path', names, 'Update schedules')))
+    if (names && (await confirm(utils, 'Schedules use the old path', names, 'Update schedules')))
       await send(false).catch(report)
   }
 

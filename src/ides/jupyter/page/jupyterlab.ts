@@ -61,13 +61,27 @@ interface FileChange {
   readonly newValue: { readonly path?: string } | null
 }
 
+export interface FileBrowsers {
+  readonly tracker: {
+    readonly currentWidget: { selectedItems(): Iterable<{ readonly path: string }> } | null
+  }
+}
+
 export interface App {
   readonly commands: {
     addCommand(id: string, command: Command): void
     execute(id: string, args: object): Promise<unknown>
   }
+  readonly contextMenu: {
+    addItem(item: {
+      readonly command: string
+      readonly selector: string
+      readonly rank: number
+    }): void
+  }
   readonly shell: {
     readonly currentWidget: { readonly context?: DocumentContext } | null
+    widgets(area: 'main'): Iterable<{ readonly context?: DocumentContext }>
     add(widget: Widget, area: 'top', options: { readonly rank: number }): void
   }
   readonly serviceManager: {

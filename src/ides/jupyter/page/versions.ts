@@ -1,10 +1,13 @@
 // Shows the unsaved and earlier versions of the open file. The page Files gets the same list from Atelier's API.
 import type { FileVersion, FileVersions } from '../file-versions.ts'
+import type * as dialogs from './dialogs.ts'
 import type { App, AppUtils, Widgets } from './jupyterlab.ts'
 import type { findRoot } from './paths.ts'
 
 // From page-api.js.
 declare function ask<T>(method: 'GET' | 'POST', path: string, body?: object): Promise<T>
+// From dialogs.ts.
+declare const dialogsScript: typeof dialogs
 // From paths.ts.
 declare const pathsScript: { readonly findRoot: typeof findRoot }
 
@@ -26,12 +29,8 @@ export function addVersionsCommand(app: App, deps: AppUtils & Widgets): void {
   app.commands.addCommand('atelier:versions', {
     label: 'Versions of This File…',
     isEnabled: () => currentPath() !== undefined,
-    execute: () => showVersions(app, deps, currentPath() ?? '').catch(reporter(deps)),
+    execute: () => showVersions(app, deps, currentPath() ?? '').catch(dialogsScript.reporter(deps)),
   })
-}
-
-function reporter({ Notification }: AppUtils): (error: Error) => void {
-  return ({ message }) => void Notification.error(message, { autoClose: false })
 }
 
 async function showVersions(app: App, deps: AppUtils & Widgets, path: string): Promise<void> {
@@ -57,7 +56,7 @@ async function showVersions(app: App, deps: AppUtils & Widgets, path: string): P
   for (const note of notes) add(body.node, 'p', note)
   const list = add(body.node, 'ul')
   for (const version of items)
-    addVersion(list, version, () => void openCopy(version).catch(reporter(deps)))
+    addVersion(list, version, () => void openCopy(version).catch(dialogsScript.reporter(deps)))
   const link = add(add(body.node, 'p'), 'a', 'Versions of all files, and how to clear them')
   Object.assign(link, { href: '/files/versions', target: 'atelier-home' })
   dialog.addClass('atelier-versions')

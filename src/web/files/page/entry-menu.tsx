@@ -7,6 +7,7 @@ import {
   IconHistory,
   IconPencil,
   IconPlayerPlay,
+  IconShare2,
   IconTrash,
 } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
@@ -15,6 +16,7 @@ import type { FileEntry } from '../../../files/protocol.ts'
 import { type BuiltInIde, IDE_TITLES } from '../../../config/ide-names.ts'
 import { IdeIcon } from '../../ides/ide-icon.tsx'
 import { kindOfFile } from '../../../jobs/requests/file-kinds.ts'
+import { publishAddress } from '../../publications/addresses.ts'
 import { IconButton } from '../../shell/buttons.tsx'
 import { downloadAddress, isTextPath, versionsAddress } from './addresses.ts'
 
@@ -63,6 +65,15 @@ export function EntryMenu({
         {canRun && (
           <Menu.Item leftSection={<IconPlayerPlay size={16} />} onClick={onRun}>
             {isFolder ? 'Run a job here…' : 'Run as a job…'}
+          </Menu.Item>
+        )}
+        {kind !== 'other' && isTextPath(path) && (
+          <Menu.Item
+            component={Link}
+            href={publishAddress({ path })}
+            leftSection={<IconShare2 size={16} />}
+          >
+            Publish…
           </Menu.Item>
         )}
         {kind !== 'other' && (

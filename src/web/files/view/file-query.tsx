@@ -1,11 +1,15 @@
 import { Skeleton, Text } from '@mantine/core'
 import { useQuery, type UseQueryResult } from '@tanstack/react-query'
-import type { ReactNode } from 'react'
+import { createContext, type ReactNode, use } from 'react'
 import { ApiError, isPendingError } from '../../api/api.ts'
 import { useServices } from '../../api/services.tsx'
 import { LoadProblem } from '../../shell/load-problem.tsx'
 import { PendingNote } from '../../shell/pending-note.tsx'
+import { contentAddress } from '../page/addresses.ts'
 import { type ReadPart, UnreadableFile } from './ranged-file.ts'
+
+/** Returns the address of a file's bytes. A published file has another one than the user's own files. */
+export const FileAddress = createContext(contentAddress)
 
 /** Loads something from a file. `part` distinguishes the things that one file has. */
 export function useFileQuery<T>(
@@ -14,9 +18,9 @@ export function useFileQuery<T>(
   load: (readPart: ReadPart) => Promise<T>,
 ): UseQueryResult<T> {
   const { api } = useServices()
-  const address = `/files/content?${new URLSearchParams({ path }).toString()}`
+  const address = use(FileAddress)(path)
   return useQuery({
-    queryKey: ['file', path, part],
+    queryKey: ['file', address, part],
     queryFn: ({ signal }) => load((range) => api.readPart(address, { ...range, signal })),
     staleTime: Infinity,
     gcTime: 0,

@@ -1,16 +1,18 @@
 import { Button, Group } from '@mantine/core'
 import { useDisclosure } from '@mantine/hooks'
-import { IconHandStop, IconPlayerStop, IconRotate } from '@tabler/icons-react'
+import { IconHandStop, IconPlayerStop, IconRotate, IconShare2 } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
+import { Link } from 'wouter'
 import { isFinalJob } from '../../../jobs/workbench-job.ts'
 import { useRunAgain } from '../../api/job-actions.ts'
 import { useMe } from '../../api/queries.ts'
 import type { JobView } from '../../api/job-view.ts'
+import { publishAddress } from '../../publications/addresses.ts'
 import { CopyButton } from '../../shell/copy-button.tsx'
 import { StopJobDialog } from '../stop-job-dialog.tsx'
 import { JobResult } from './job-result.tsx'
 
-/** The actions for a job: stop it, force it to stop, run it again if it is the user's own, copy its link. */
+/** The actions for a job: stop it, force it to stop, run it again or publish it if it is the user's own, copy its link. */
 export function JobButtons({ job }: { job: JobView }): ReactNode {
   const again = useRunAgain()
   const againInImage = useRunAgain({ sameImage: true })
@@ -47,6 +49,16 @@ export function JobButtons({ job }: { job: JobView }): ReactNode {
           onClick={() => againInImage.mutate(job)}
         >
           Run again with this image version
+        </Button>
+      )}
+      {me?.user === job.user && ended && (
+        <Button
+          component={Link}
+          href={publishAddress({ job: job.id })}
+          variant="default"
+          leftSection={<IconShare2 size={18} />}
+        >
+          Publish…
         </Button>
       )}
       <CopyButton text={window.location.href} label="Copy link" size="sm" />

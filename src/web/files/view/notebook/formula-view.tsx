@@ -1,9 +1,9 @@
-import { renderToString } from 'katex'
 import 'katex/dist/katex.min.css'
 import { useMemo, type ReactNode } from 'react'
 import type { Formula } from './markdown-html.ts'
 import styles from './notebook.module.css'
 import { Omitted } from './picture.tsx'
+import { typeset } from './typeset.ts'
 
 /** A typeset formula, or its source with a mark if KaTeX cannot read it. */
 export function FormulaView({ formula }: { formula: Formula }): ReactNode {
@@ -17,21 +17,4 @@ export function FormulaView({ formula }: { formula: Formula }): ReactNode {
   }
   const display = formula.isDisplay ? { className: styles['wide'], tabIndex: 0 } : {}
   return <span {...display} dangerouslySetInnerHTML={{ __html: html }} />
-}
-
-function typeset({ tex, isDisplay }: Formula): string | null {
-  // KaTeX lacks this environment of MathJax, which Jupyter uses.
-  const known = tex.replaceAll(/(\\(?:begin|end)\{)eqnarray/g, '$1align')
-  try {
-    // Without `trust`, a formula can contain neither links nor pictures.
-    const options = {
-      trust: false,
-      strict: false,
-      maxSize: 20,
-      macros: { '\\label': '\\@firstoftwo{}' },
-    }
-    return renderToString(known, { ...options, displayMode: isDisplay })
-  } catch {
-    return null
-  }
 }

@@ -1,4 +1,4 @@
-import { tryJson } from '../../../../system/fallbacks.ts'
+import { objectOf, readNotebook, textOf } from '../../../../system/formats/notebook-json.ts'
 import { MAX_LINES, plainText } from '../../../start/output-text.ts'
 
 /** An output of a cell. `omitted` stands for one that the page cannot show. */
@@ -34,12 +34,12 @@ const INTERACTIVE = [
 
 /** Parses a Jupyter notebook of format 4; null if it is something else. */
 export function parseNotebook(text: string): Notebook | null {
-  const { cells, metadata } = objectOf(tryJson(text))
-  if (!Array.isArray(cells)) return null
-  const { kernelspec, language_info: info } = objectOf(metadata)
+  const notebook = readNotebook(text)
+  if (notebook === undefined) return null
+  const { kernelspec, language_info: info } = objectOf(notebook['metadata'])
   return {
-    language: joined(objectOf(info)['name'] ?? objectOf(kernelspec)['language']) || 'python',
-    cells: cells.map(cellOf),
+    language: textOf(objectOf(info)['name'] ?? objectOf(kernelspec)['language']) || 'python',
+    cells: notebook.cells.map(cellOf),
   }
 }
 
@@ -50,36 +50,37 @@ function cellOf(value: unknown): Cell {
   )
   return {
     kind: type === 'markdown' || type === 'code' ? type : 'raw',
-    source: joined(source),
+    source: textOf(source),
     count: typeof count === 'number' ? count : null,
     outputs: Array.isArray(outputs) ? outputs.flatMap(outputOf) : [],
     attachments: new Map(pictures),
   }
 }
 
-function outputOf(value: unknown): readonly CellOutput[] {
+/** Returns an output in forms that need no script. */
+export function outputOf(value: unknown): readonly CellOutput[] {
   const output = objectOf(value)
   const type = output['output_type']
-  if (type === 'stream') return textOutput(joined(output['text']), output['name'] === 'stderr')
+  if (type === 'stream') return textOutput(textOf(output['text']), output['name'] === 'stderr')
   if (type !== 'error') return richOutput(objectOf(output['data']))
-  const trace = Array.isArray(output['traceback']) ? output['traceback'].map(joined).join('\n') : ''
-  return textOutput(trace || `${joined(output['ename'])}: ${joined(output['evalue'])}`, true)
+  const trace = Array.isArray(output['traceback']) ? output['traceback'].map(textOf).join('\n') : ''
+  return textOutput(trace || `${textOf(output['ename'])}: ${textOf(output['evalue'])}`, true)
 }
 
 /** Chooses the best of the forms that the kernel has sent. */
 function richOutput(data: Readonly<Record<string, unknown>>): readonly CellOutput[] {
   const url = pictureOf(data)
   if (url !== undefined) return [{ kind: 'picture', url }]
-  const plain = joined(data['text/plain'])
+  const plain = textOf(data['text/plain'])
   const types = Object.keys(data).filter(
     (type) => !/^text\/(plain|html|markdown|latex)$/.test(type),
   )
   const what = INTERACTIVE.find(([name]) => types.some((type) => name.test(type)))?.[1]
   if (what !== undefined) return [{ kind: 'omitted', what }, ...textOutput(plain, false)]
-  const html = joined(data['text/html'])
+  const html = textOf(data['text/html'])
   if (html !== '') return [{ kind: 'html', html, plain: plainText(plain) }]
   for (const kind of ['markdown', 'latex'] as const) {
-    const text = joined(data[`text/${kind}`])
+    const text = textOf(data[`text/${kind}`])
     if (text !== '') return [{ kind, text }]
   }
   const json = data['application/json']
@@ -94,7 +95,7 @@ function richOutput(data: Readonly<Record<string, unknown>>): readonly CellOutpu
 function pictureOf(data: Readonly<Record<string, unknown>>): string | undefined {
   const type = PICTURES.find((each) => data[each] !== undefined)
   if (type === undefined) return undefined
-  const content = joined(data[type])
+  const content = textOf(data[type])
   // A lone surrogate cannot be part of a URL.
   return type === 'image/svg+xml'
     ? `data:${type},${encodeURIComponent(content.replaceAll(/\p{Cs}/gu, '\ufffd'))}`
@@ -106,14 +107,4 @@ function textOutput(text: string, isError: boolean): readonly CellOutput[] {
   const shown: CellOutput = { kind: 'text', text: plainText(text), isError }
   const isCut = text.split('\n').length > MAX_LINES + 1
   return isCut ? [{ kind: 'omitted', what: 'the first lines of a long output' }, shown] : [shown]
-}
-
-/** Notebooks store text as a string or as a list of lines. */
-function joined(value: unknown): string {
-  if (Array.isArray(value)) return value.map(joined).join('')
-  return typeof value === 'string' ? value : ''
-}
-
-function objectOf(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {}
 }
