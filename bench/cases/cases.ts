@@ -13,6 +13,7 @@ import { jobsHistoryCase } from './jobs-history-case.ts'
 import { jobsAtOnceCase } from './jobs-at-once-case.ts'
 import { lectureHallCase, loadCase } from './load-case.ts'
 import { longQueueCase } from './long-queue-case.ts'
+import { documentCase, wakeCase } from './publication-cases.ts'
 import { restartCase } from './restart-case.ts'
 import { routableCase } from './routable-case.ts'
 import { routingCase } from './routing-case.ts'
@@ -79,6 +80,8 @@ export const CASES: readonly BenchCase[] = [
   jobsHistoryCase,
   longQueueCase,
   sweepCase,
+  documentCase,
+  wakeCase,
   idleMemoryCase,
   routableCase,
   routingCase,

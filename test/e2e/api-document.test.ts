@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from 'node:crypto'
-import { chmodSync, writeFileSync } from 'node:fs'
+import { chmodSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import type { SessionResponse } from '../fixtures/api.ts'
@@ -64,6 +64,34 @@ t.test('the API matches its OpenAPI document', async (t) => {
     return { cookie: String(headers['set-cookie']).split(';')[0] ?? '' }
   }
   let signedIn: Record<string, string> = {}
+  const publicationOperations = async (ofJob: { id: string }, script: string): Promise<void> => {
+    const [path, report] = [`${script}.html`, `${script}.Rmd`]
+    for (const file of [path, report]) writeFileSync(file, 'text')
+    const request = { script: report, environment: { ATELIER_ALLOW_FALLBACK: 'yes' } }
+    const schedule = JSON.parse(
+      (await call('createSchedule', { body: { cron: '@yearly', request } })).text,
+    )
+    await call('publishSchedule', { id: schedule.id, body: { name: 'report' } })
+    await call('deleteSchedule', { id: schedule.id })
+    await call('publishJob', { ...ofJob, body: {} })
+    await call('previewPublication', { body: { path } })
+    const { id } = JSON.parse((await call('publishPath', { body: { path } })).text).publication
+    await call('listPublications')
+    await call('changePublication', { id, body: { readers: ['*'] } })
+    await call('choosePublicationVersion', { id, body: { number: 1 } })
+    await call('offerPublication', { id, body: { user: null } })
+    await call('closePublication', { id, body: {} })
+    await call('copyPublication', { id, body: { folder: '/tmp' } }).then(({ text }) =>
+      rmSync(JSON.parse(text).folder, { recursive: true }),
+    )
+    for (const operation of [
+      'openPublication',
+      'getPublication',
+      'listPublicationVersions',
+      'removePublication',
+    ])
+      await call(operation, { id })
+  }
   const jobOperations = async (t: Test): Promise<void> => {
     const script = join(await dataDirectory(t), 'job.sh')
     writeFileSync(script, 'echo it runs; exec sleep 1000', { mode: 0o755 })
@@ -91,6 +119,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await call('getJobText', ofJob)
     await call('listJobTasks', ofJob)
     await call('getJobRecord', ofJob)
+    await publicationOperations(ofJob, script)
     const ofSweep = await submit('submitSweep', {
       body: { request: { script }, names: ['seed'], rows: [['1'], ['2']] },
     })
@@ -354,7 +383,8 @@ t.test('the API matches its OpenAPI document', async (t) => {
       addImage: { body: { name: 'none', source: 'oci-archive:/nonexistent' } },
       updateImage: { name: 'none' },
       removeImage: { name: 'none' },
-      // Teams need several accounts; see test/e2e/access.
+      // Teams and offers need several accounts; see test/e2e/access.
+      acceptPublication: { id: 'none' },
       createTeam: { body: { name: 'none' } },
       setTeamMember: { name: 'none', id: 'ann', body: { role: 'reader' } },
       removeTeamMember: { name: 'none', id: 'ann' },
@@ -371,6 +401,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
           beginConnection: 403,
           finishConnection: 400,
           rotateSigningKey: 403,
+          acceptPublication: 404,
           createTeam: 403,
           setTeamMember: 404,
           removeTeamMember: 404,

@@ -93,6 +93,8 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/other-browsers/webkit': ['webkit'],
   'long/proxy/': ['mounts', 'network'],
   'long/recovery/': ['systemd', 'network', 'ssh'],
+  'long/publishing/documents': ['htmlWidgets', 'knitting', 'r'],
+  'long/publishing/frameworks': ['webApps'],
   'long/reports/like-papermill': ['r'],
   'long/reports/results': ['r', 'knitting'],
   'long/rstudio/cluster': ['slurm'],

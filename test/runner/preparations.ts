@@ -84,6 +84,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
     join(TEST_CACHE, 'installers'),
     ...'python=3.11 pip conda micromamba py-rattler<0.31 postgresql=17'.split(' '),
   ],
+  [/^publishing\//, 'test/long/publishing/install.sh'],
   [/^reports\//, 'test/long/reports/install-python.sh'],
   [
     /^(rstudio\/everyday|slurm\/login-node)\./,

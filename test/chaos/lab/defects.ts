@@ -34,6 +34,12 @@ export const LAB_DEFECTS: Readonly<Record<keyof typeof LAB_RULES, Defect>> = {
     wrong: 'canWrite: true',
     finding: /has "rw" instead of "r"/,
   },
+  audience: {
+    text: 'everybody can open a publication',
+    correct: /if \(publication\d*\.user === user\d*\) return true;/,
+    wrong: 'return true;',
+    finding: /of the report of p\d+, instead of nothing/,
+  },
   secrets: {
     text: 'nodes store the variables of jobs in clear text',
     correct: /this\.#deps\.box\.sealVariables\((\w+\.environment)\)/,

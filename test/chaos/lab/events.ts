@@ -65,6 +65,13 @@ export interface LabEvents {
       readonly strangerCan: Permission
     }[]
   }
+  /** What a person got at the address of a published report, and what the model allows. Null is a refusal. */
+  reading: {
+    readonly person: string
+    readonly owner: string
+    readonly read: string | null
+    readonly expected: string | null
+  }
   /** A marked text in an answer or mail to a person, in a table, in a log or in the arguments of a process. */
   sighting: {
     readonly mark: string

@@ -57,6 +57,7 @@ export async function openLab(run: Run, program: string, recorder: Recorder): Pr
     teams: [],
     folders: new Set(),
     programs: [],
+    reports: new Map(),
   }
   for (const groups of [[TEACHERS], [], [], []]) lab.people.push(await createPerson(lab, groups))
   for (const person of lab.people) {

@@ -36,6 +36,14 @@ export interface Program {
   isExcused?: true
 }
 
+/** The last version of a person's publication, and its readers. */
+export interface Report {
+  readonly url: string
+  readonly text: string
+  readonly people: readonly Person[]
+  readonly teams: readonly Team[]
+}
+
 /** The site, and the model of what its people have done. */
 export interface Lab {
   readonly run: Run
@@ -52,6 +60,8 @@ export interface Lab {
   readonly teams: Team[]
   readonly folders: Set<Folder>
   readonly programs: Program[]
+  /** By their owners, also those who were erased. */
+  readonly reports: Map<Person, Report>
   /** Returns a name such as `folder-7`. */
   readonly newName: (prefix: string) => string
 }

@@ -23,6 +23,7 @@ import { startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
 import { PYTHON_WITH_KERNEL } from '../../fixtures/documented-atelier.ts'
 import { makeAccount, type TestAccount } from '../../fixtures/identity/accounts.ts'
 import { BY_PASSWORD, makePamService } from '../../fixtures/identity/pam-service.ts'
+import { publish, writeFiles } from '../../fixtures/publications.ts'
 import { changeIde } from '../../fixtures/sessions/misbehaving-ide.ts'
 import { placePlainIde, runInSession, usePlainIde } from '../../fixtures/sessions/plain-ide.ts'
 import { until, WAIT_LIMIT_MS } from '../../fixtures/until.ts'
@@ -108,6 +109,7 @@ export async function startScene(t: Test) {
     users: [other, locked].map(({ account }) => account.name),
   })
   await call(owner, 'DELETE', apps.sharing(apps.port))
+  const publications = await publicationValues(owner, [other, locked], admin)
   await locked.tokenWithout('-')
   await call(admin, 'PUT', `/users/${locked.account.name}/lock`, {})
   const [start = ''] = (await owner.api.request<string[]>('GET', '/ide-files/start/jupyterlab'))
@@ -120,6 +122,7 @@ export async function startScene(t: Test) {
   }
   const values: Values = {
     ...apps.values,
+    ...publications,
     ...(await fileValues(owner)),
     ...(await workValues(folder, owner, admin)),
     ...(await teamValues(folder, owner, locked)),
@@ -306,6 +309,40 @@ async function fileValues(owner: Person): Promise<Values> {
     newFile,
     newVersionedFile: () => addVersion(newFile()),
     newRemovedFile: () => remove(newFile()),
+  }
+}
+
+/** Creates the owner's publications, and a schedule that has a result to publish. */
+async function publicationValues(
+  owner: Person,
+  readers: readonly Person[],
+  colleague: Person,
+): Promise<Values> {
+  for (const { account } of [owner, colleague])
+    await writeFiles(account.home, { 'page.html': SECRET, 'report.Rmd': '' }, account)
+  let count = 0
+  const create = async (name: string, { api, account } = owner, names: readonly string[] = []) =>
+    (await publish(api, { path: join(account.home, 'page.html'), name, readers: names })).id
+  const request = {
+    script: join(owner.account.home, 'report.Rmd'),
+    environment: { ATELIER_ALLOW_FALLBACK: 'yes' },
+  }
+  return {
+    publication: await create(SECRET),
+    sharedPublication: await create(
+      `${SECRET}-shared`,
+      owner,
+      readers.map(({ account }) => account.name),
+    ),
+    newPublication: () => create(`page-${++count}`),
+    reportSchedule: (
+      await call(owner, 'POST', '/schedules', { cron: '0 3 * * *', enabled: false, request })
+    ).id,
+    async newOffer() {
+      const id = await create(`page-${++count}`, colleague)
+      await call(colleague, 'PUT', `/publications/${id}/offer`, { user: owner.account.name })
+      return id
+    },
   }
 }
 

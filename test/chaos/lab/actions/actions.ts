@@ -12,6 +12,7 @@ import { lookAround } from './look-around.ts'
 import { moveInJupyter } from './move-in-jupyter.ts'
 import { moveOnPage } from './move-on-page.ts'
 import { openBin } from './open-bin.ts'
+import { publishReport } from './publish-report.ts'
 import { reload } from './reload.ts'
 import { removeFolder } from './remove-folder.ts'
 import { renamePerson } from './rename-person.ts'
@@ -54,6 +55,7 @@ export const OF_ADMINISTRATOR = {
   erasePerson,
   giveGroupSecret,
   lockPerson,
+  publishReport,
   reload,
   renamePerson,
   updateImage,

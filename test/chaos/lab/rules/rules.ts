@@ -1,5 +1,6 @@
 import { checkPipelines } from '../../rules/pipelines.ts'
 import { checkAccess } from './access.ts'
+import { checkAudience } from './audience.ts'
 import { checkLeftovers } from './leftovers.ts'
 import { checkResults } from './results.ts'
 import { checkSecrets } from './secrets.ts'
@@ -15,6 +16,7 @@ export const LAB_RULES = {
   pipelines: checkPipelines,
   service: checkService,
   access: checkAccess,
+  audience: checkAudience,
   secrets: checkSecrets,
   leftovers: checkLeftovers,
 } as const
