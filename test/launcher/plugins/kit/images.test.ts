@@ -76,11 +76,21 @@ t.test('pip and Julia may write to the libraries of the user', async (t) => {
   t.equal((await inImage(t, {}, show, variables)).stdout, 'OWN/python 0 <OWN/julia:/opt/julia>')
 })
 
+t.test("the user's own conda environment does not get the personal packages", async (t) => {
+  // Virtual environments with a folder conda-meta stand in for those of conda.
+  const script = `for name in image own; do
+      /usr/bin/python3 -m venv --without-pip --system-site-packages "$IMAGE/$name" && mkdir "$IMAGE/$name/conda-meta"
+    done
+    PATH=$IMAGE/image/bin:$PATH; atelier_prepare_image x none
+    for name in image own; do "$IMAGE/$name/bin/python3" -c 'import site, sys; print(site.USER_SITE in sys.path)'; done`
+  t.equal((await inImage(t, {}, script)).stdout, 'True\nFalse')
+})
+
 t.test("after the startup files, the image's own choices count again", async (t) => {
   const script = `atelier_note_image_choices; export VIRTUAL_ENV=/login CONDA_PREFIX=/login PATH=/login
     atelier_prefer_image; echo "$VIRTUAL_ENV <$CONDA_PREFIX> $PATH"`
   const { stdout } = await inImage(t, {}, script, { VIRTUAL_ENV: "/opt/it's $here" })
-  t.equal(stdout, "/opt/it's $here <> /bin:/usr/bin:/bin:OWN/python/bin:/login")
+  t.equal(stdout, "/opt/it's $here <> OWN/python/bin:/bin:/usr/bin:/bin:/login")
 })
 
 t.test('all versions of an image share one folder of libraries', async (t) => {

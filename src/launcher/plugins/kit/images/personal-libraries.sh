@@ -51,6 +51,18 @@ atelier_use_personal_venv() {
   if [ "${VIRTUAL_ENV:-}" = "$2" ]; then VIRTUAL_ENV=$1; fi
 }
 
+# The user's own conda environments would read the personal packages of the image's conda too, and prefer them.
+atelier_spare_own_conda() {
+  set -- "$(command -v python3)"
+  [ -d "${1%/bin/python3}/conda-meta" ] || return 0
+  export ATELIER_IMAGE_CONDA="${1%/bin/python3}"
+  for ATELIER_FILE in "$ATELIER_IMAGE_CONDA"/lib/python3.??; do
+    ATELIER_FILE=$PYTHONUSERBASE/lib/${ATELIER_FILE##*/}/site-packages/atelier-conda.pth
+    [ -s "$ATELIER_FILE" ] || { mkdir -p -- "${ATELIER_FILE%/*}" && printf '%s\n' >"$ATELIER_FILE" \
+      'import os, site, sys; os.path.isdir(sys.prefix + "/conda-meta") and not os.path.samefile(sys.prefix, os.getenv("ATELIER_IMAGE_CONDA", sys.prefix)) and site.USER_SITE in sys.path and sys.path.remove(site.USER_SITE)'; } 2>/dev/null || :
+  done
+}
+
 # $1 is the folder of the libraries.
 atelier_use_personal_libraries() {
   export ATELIER_IMAGE_LIBRARIES="$1" PYTHONUSERBASE="$1/python"
@@ -58,7 +70,8 @@ atelier_use_personal_libraries() {
   export PIP_BREAK_SYSTEM_PACKAGES="${PIP_BREAK_SYSTEM_PACKAGES:-1}"
   # Julia writes to the first of its depots.
   if [ -n "${JULIA_DEPOT_PATH:-}" ]; then JULIA_DEPOT_PATH=$1/julia:$JULIA_DEPOT_PATH; fi
+  PATH=$PYTHONUSERBASE/bin:$PATH
+  atelier_spare_own_conda
   atelier_use_personal_venv
   atelier_use_r_library
-  PATH=$PATH:$PYTHONUSERBASE/bin
 }
