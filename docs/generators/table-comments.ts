@@ -9,16 +9,6 @@ export const TABLE_COMMENTS: Readonly<Record<string, Readonly<Record<string, str
     notices: 'A row is a message of an administrator to all users.',
     migrations: 'A row is a file of src/database/migrations/ that has been applied.',
   },
-  Publications: {
-    publications:
-      'A row is a document or an app at a lasting address, with its owner, its readers and the id of the version that they get.',
-    publication_versions:
-      'A row is a copy of what was published, with the list of its files. It has a number once it has gone live.',
-    publication_parts:
-      "A row has 128 KiB of a version's bytes, which are those of its files in the order of their list.",
-    publication_visits:
-      'A row says that a visit was counted within the last hour. Its key is a hash of the publication and the reader.',
-  },
   'Users and sign-in': {
     users:
       'A row is a user name, and says which account and which person at the identity provider own it. It also holds the lock and settings of that user. All other tables refer to users by name, without foreign keys.',
@@ -58,6 +48,16 @@ export const TABLE_COMMENTS: Readonly<Record<string, Readonly<Record<string, str
       'A row is the text of a script as it was submitted. Jobs with the same text share a row.',
     schedules:
       'A row is a schedule of a user: the job to submit, a cron expression, and the time of the next run.',
+  },
+  Publications: {
+    publications:
+      'A row is a document or an app at a lasting address, with its owner, its readers and the id of the version that they get.',
+    publication_versions:
+      'A row is a copy of what was published, with the list of its files. It has a number once it has gone live.',
+    publication_parts:
+      "A row has 128 KiB of a version's bytes, which are those of its files in the order of their list.",
+    publication_visits:
+      'A row says that a visit was counted within the last hour. Its key is a hash of the publication and the reader.',
   },
   'Webhooks and mail': {
     webhook_deliveries:

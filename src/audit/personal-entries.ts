@@ -9,6 +9,9 @@ import { type ChainKey, isGenuine, sealErased } from './chain.ts'
 export const NAMING_ACTIONS: readonly AuditAction[] = [
   'app.shared',
   'app.unshared',
+  'publication.published',
+  'publication.changed',
+  'publication.passed',
   'user.locked',
   'user.renamed',
   'user.released',

@@ -3,7 +3,7 @@ import { LOG_LEVELS } from '../log.ts'
 import { parseDatabaseUrl } from './database-url.ts'
 import { accountsTable, uidsMistake } from './tables/accounts-table.ts'
 import { appsTable } from './tables/apps-table.ts'
-import { authTable, contradiction, usesProvider } from './tables/auth-table.ts'
+import { authTable, contradiction } from './tables/auth-table.ts'
 import {
   clusterTable,
   gossipTable,
@@ -144,17 +144,11 @@ export const configSchema = tables
     error: 'is missing; the method saml needs the address to which the provider sends browsers',
     when: unlessWrong('auth', 'routing'),
   })
-  .refine(
-    ({ auth }) =>
-      auth.reader_group === undefined ||
-      (usesProvider(auth.method) && auth.required_group !== undefined),
-    {
-      path: ['auth', 'reader_group'],
-      error:
-        'needs an identity provider, and auth.required_group for the users who may do more than read',
-      when: unlessWrong('auth'),
-    },
-  )
+  .refine(({ auth }) => auth.reader_group === undefined || auth.required_group !== undefined, {
+    path: ['auth', 'reader_group'],
+    error: 'needs auth.required_group for the users who may do more than read',
+    when: unlessWrong('auth'),
+  })
   .refine((all) => !usesSource(all, 'issuer') || (all.issuer.url ?? all.routing.public_url), {
     path: ['routing', 'public_url'],
     error: 'is missing; signed tokens need this address, or issuer.url',

@@ -46,23 +46,26 @@ export async function closeApps({ client, continues }: Step): Promise<number> {
   return Number(rowCount)
 }
 
+const LOST_VERSION =
+  'A restore from a backup has lost its last version. Publish it again, or choose an earlier version.'
+
 /**
- * Gives publications their later readers, closure and version. Readers who came with a later version do not get an earlier
- * one. Publications that were removed or have another owner return without readers, because the restore may be meant to
- * rescue them.
+ * Gives publications their later readers, closure and version. If the backup lacks that version, readers get none, because it
+ * may have replaced something that they must not see. Publications that were removed or have another owner return without
+ * readers, because the restore may be meant to rescue them.
  */
 export async function closePublications({ client, continues }: Step): Promise<void> {
   await client.query(
     `update atelier.publications
-     set readers = case when later.current_version = publications.current_version then later.readers
-         else array(select unnest(publications.readers) intersect select unnest(later.readers)) end,
+     set readers = later.readers, next_version = null,
        offered_to = later.offered_to, closed_reason = later.closed_reason,
        schedule = case when later.schedule = publications.schedule then later.schedule end,
        schedule_shows_code = later.schedule_shows_code and publications.schedule_shows_code,
-       current_version = coalesce(
-         (select id from atelier.publication_versions where id = later.current_version and number is not null),
-         publications.current_version)
+       current_version = (select id from atelier.publication_versions where id = later.current_version and number is not null),
+       problem = case when later.current_version not in (select id from atelier.publication_versions where number is not null)
+         then jsonb_build_object('message', $1::text, 'log', null, 'at', $2::text) end
      from atelier_replaced.publications as later where (later.id, later.user_name) = (publications.id, publications.user_name)`,
+    [LOST_VERSION, new Date().toISOString()],
   )
   await client.query(
     `update atelier.publications set readers = '{}', offered_to = null where $1 and not exists (

@@ -102,68 +102,6 @@ CREATE TABLE atelier.migrations (
 );
 
 --
--- Publications
---
-
--- A row is a document or an app at a lasting address, with its owner, its readers and the id of the version that they get.
-CREATE TABLE atelier.publications (
-  id text NOT NULL,
-  user_name text NOT NULL,
-  name text NOT NULL,
-  readers text[] NOT NULL DEFAULT '{}'::text[],
-  current_version text,
-  next_version text,
-  schedule text,
-  schedule_shows_code boolean NOT NULL DEFAULT false,
-  followed_until timestamptz,
-  closed_reason text,
-  offered_to text,
-  problem jsonb,
-  crash jsonb,
-  visits integer NOT NULL DEFAULT 0,
-  created_at timestamptz NOT NULL DEFAULT now(),
-  PRIMARY KEY (id),
-  FOREIGN KEY (schedule) REFERENCES atelier.schedules(id) ON DELETE SET NULL,
-  UNIQUE (user_name, name)
-);
-CREATE INDEX publications_by_schedule ON atelier.publications USING btree (schedule) WHERE schedule IS NOT NULL;
-
--- A row is a copy of what was published, with the list of its files.
--- It has a number once it has gone live.
-CREATE TABLE atelier.publication_versions (
-  id text NOT NULL,
-  publication text NOT NULL,
-  number integer,
-  content jsonb NOT NULL,
-  files jsonb NOT NULL,
-  bytes bigint NOT NULL,
-  readers text[],
-  scheduled_job text,
-  created_at timestamptz NOT NULL DEFAULT now(),
-  PRIMARY KEY (id),
-  FOREIGN KEY (publication) REFERENCES atelier.publications(id) ON DELETE CASCADE,
-  UNIQUE (publication, number),
-  UNIQUE (publication, scheduled_job)
-);
-
--- A row has 128 KiB of a version's bytes, which are those of its files in the order of their list.
-CREATE TABLE atelier.publication_parts (
-  version text NOT NULL,
-  "position" integer NOT NULL,
-  content bytea NOT NULL,
-  PRIMARY KEY (version, "position"),
-  FOREIGN KEY (version) REFERENCES atelier.publication_versions(id) ON DELETE CASCADE
-);
-
--- A row says that a visit was counted within the last hour.
--- Its key is a hash of the publication and the reader.
-CREATE TABLE atelier.publication_visits (
-  key text NOT NULL,
-  visited_at timestamptz NOT NULL DEFAULT now(),
-  PRIMARY KEY (key)
-);
-
---
 -- Users and sign-in
 --
 
@@ -574,6 +512,68 @@ CREATE TABLE atelier.schedules (
 CREATE INDEX schedules_due ON atelier.schedules USING btree (next_at) WHERE enabled AND next_at IS NOT NULL;
 CREATE INDEX schedules_following ON atelier.schedules USING btree (follows) WHERE follows IS NOT NULL;
 CREATE INDEX schedules_of_user ON atelier.schedules USING btree (user_name, created_at, id);
+
+--
+-- Publications
+--
+
+-- A row is a document or an app at a lasting address, with its owner, its readers and the id of the version that they get.
+CREATE TABLE atelier.publications (
+  id text NOT NULL,
+  user_name text NOT NULL,
+  name text NOT NULL,
+  readers text[] NOT NULL DEFAULT '{}'::text[],
+  current_version text,
+  next_version text,
+  schedule text,
+  schedule_shows_code boolean NOT NULL DEFAULT false,
+  followed_until timestamptz,
+  closed_reason text,
+  offered_to text,
+  problem jsonb,
+  crash jsonb,
+  visits integer NOT NULL DEFAULT 0,
+  created_at timestamptz NOT NULL DEFAULT now(),
+  PRIMARY KEY (id),
+  FOREIGN KEY (schedule) REFERENCES atelier.schedules(id) ON DELETE SET NULL,
+  UNIQUE (user_name, name)
+);
+CREATE INDEX publications_by_schedule ON atelier.publications USING btree (schedule) WHERE schedule IS NOT NULL;
+
+-- A row is a copy of what was published, with the list of its files.
+-- It has a number once it has gone live.
+CREATE TABLE atelier.publication_versions (
+  id text NOT NULL,
+  publication text NOT NULL,
+  number integer,
+  content jsonb NOT NULL,
+  files jsonb NOT NULL,
+  bytes bigint NOT NULL,
+  readers text[],
+  scheduled_job text,
+  created_at timestamptz NOT NULL DEFAULT now(),
+  PRIMARY KEY (id),
+  FOREIGN KEY (publication) REFERENCES atelier.publications(id) ON DELETE CASCADE,
+  UNIQUE (publication, number),
+  UNIQUE (publication, scheduled_job)
+);
+
+-- A row has 128 KiB of a version's bytes, which are those of its files in the order of their list.
+CREATE TABLE atelier.publication_parts (
+  version text NOT NULL,
+  "position" integer NOT NULL,
+  content bytea NOT NULL,
+  PRIMARY KEY (version, "position"),
+  FOREIGN KEY (version) REFERENCES atelier.publication_versions(id) ON DELETE CASCADE
+);
+
+-- A row says that a visit was counted within the last hour.
+-- Its key is a hash of the publication and the reader.
+CREATE TABLE atelier.publication_visits (
+  key text NOT NULL,
+  visited_at timestamptz NOT NULL DEFAULT now(),
+  PRIMARY KEY (key)
+);
 
 --
 -- Webhooks and mail

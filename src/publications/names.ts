@@ -1,7 +1,7 @@
 import { customAlphabet } from 'nanoid'
 
 /** Two hyphens in a row would be ambiguous in a host name. An id matches too. */
-export const PUBLICATION_NAME = /^(?=.{1,50}$)[a-z0-9]+(?:-[a-z0-9]+)*$/
+export const PUBLICATION_NAME = /^[a-z0-9]+(?:-[a-z0-9]+)*$/
 
 /** Files and folders whose names say nothing about their content. */
 const GENERIC = /^(?:index|app|main|server|ui|streamlit_app|_site|_book|_output|docs)$/i

@@ -187,6 +187,31 @@ t.test('a restore gives nothing back that users have withdrawn', async (t) => {
   }
 })
 
+t.test('a restore shows readers no publication or version that was withdrawn', async (t) => {
+  const { database, restore, names } = await backedUp(
+    t,
+    `insert into atelier.publications (id, user_name, name, readers, current_version)
+       select user_name, user_name, 'a', '{*}', user_name from atelier.users;
+     insert into atelier.publication_versions (id, publication, number, content, files, bytes)
+       select user_name, user_name, 1, '{}', '[]', 0 from atelier.users`,
+  )
+  await database.query(`
+    delete from atelier.publications where id = 'ann';
+    update atelier.publications set readers = '{}' where id = 'bob';
+    update atelier.publications set current_version = 'later' where id = 'cyd';
+    update atelier.publications set closed_reason = '' where id = 'dan'`)
+  await restore()
+  t.equal(
+    await names(
+      'publications',
+      `readers = '{*}' and current_version is not null and closed_reason is null`,
+    ),
+    'eve',
+  )
+  t.equal(await names('publications', 'problem is not null'), 'cyd')
+  t.equal(await names('publications'), 'ann bob cyd dan eve')
+})
+
 t.test('a restore brings back neither a replaced cluster key nor its tokens', async (t) => {
   const { database, restore, names } = await backedUp(t)
   await database.query(`

@@ -72,7 +72,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
       (await call('createSchedule', { body: { cron: '@yearly', request } })).text,
     )
     await call('publishSchedule', { id: schedule.id, body: { name: 'report' } })
-    await call('deleteSchedule', { id: schedule.id })
+    await call('removeSchedule', { id: schedule.id })
     await call('publishJob', { ...ofJob, body: {} })
     await call('previewPublication', { body: { path } })
     const { id } = JSON.parse((await call('publishPath', { body: { path } })).text).publication

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { chooseTarget } from '../../src/api/publications/choose-target.ts'
+import { chooseTarget, refuseUnclearChoices } from '../../src/api/publications/choose-target.ts'
 import { findInsertion } from '../../src/gateway/publications/own-pages.ts'
 import { detectFramework } from '../../src/publications/apps/detect-framework.ts'
 import { nextAppStep } from '../../src/publications/apps/next-app-step.ts'
@@ -41,6 +41,18 @@ t.test('only a given name replaces something else', async (t) => {
   t.ok(chooseTarget(own, undefined, { ...source, isSourceOf: () => true }).existing)
 })
 
+t.test('after a rollback, a choice that differs between the versions must be named', async (t) => {
+  const [old, newest] = [
+    { number: 1, form: 'notebook', hasCode: true },
+    { number: 2, form: 'notebook' },
+  ] as never[]
+  const check = (request: object, current: unknown) => () =>
+    refuseUnclearChoices(request, current as never, [newest, old] as never)
+  t.throws(check({}, old), /--no-code/)
+  t.doesNotThrow(check({ showsCode: false }, old))
+  t.doesNotThrow(check({}, newest))
+})
+
 t.test('the imports of a file show its framework', async (t) => {
   t.equal(detectFramework('a.py', 'import os, streamlit as st'), 'streamlit')
   t.equal(detectFramework('a.py', 'import panel\nfrom shiny.express import ui'), 'shiny-python')
@@ -58,10 +70,20 @@ t.test('a notebook without code keeps no text that may quote code', async (t) =>
   const cells = [
     { cell_type: 'code', source: 'SECRET', metadata: { a: 'SECRET' }, outputs },
     { cell_type: 'raw', source: 'SECRET' },
+    { cell_type: 'markdown', source: 'a <!-- SECRET --> `<!-- shown -->`' },
+    ...[
+      { source: '#| include: false' },
+      { metadata: { tags: ['remove-cell'] } },
+      { metadata: { jupyter: { outputs_hidden: true } } },
+    ].map((mark) => ({
+      cell_type: 'code',
+      outputs: [{ output_type: 'stream', text: 'SECRET' }],
+      ...mark,
+    })),
   ]
   const text = JSON.stringify(withoutCode({ metadata: { papermill: 'SECRET' }, cells }))
   t.notMatch(text, 'SECRET')
-  t.match(text, /result.*KeyError/)
+  t.match(text, /result.*KeyError.*shown/)
 })
 
 t.test('names cannot add a header or a group', async (t) => {

@@ -1,5 +1,5 @@
 import { AtelierError } from '../../errors.ts'
-import type { AppSettings, Publication } from '../../publications/publication.ts'
+import type { AppSettings, Publication, Version } from '../../publications/publication.ts'
 import type { Session } from '../../sessions/session.ts'
 import type { PathRequest } from './publish-bodies.ts'
 
@@ -36,6 +36,27 @@ export function chooseTarget(
     'PUBLICATION_EXISTS',
     `Your publication ${defaultName} shows something else. Give that name to replace it for its readers, or give another name.`,
   )
+}
+
+/** After a rollback, "as before" can mean two versions. Throws BAD_REQUEST if the request omits a choice in which they differ. */
+export function refuseUnclearChoices(
+  request: Pick<PathRequest, 'showsCode' | 'secrets' | 'live'>,
+  current: Version,
+  versions: readonly Version[],
+): void {
+  const newest = versions.find(({ number }) => number !== null) ?? current
+  const choices = [
+    ['showsCode', '--code or --no-code', ({ hasCode }: Version) => hasCode],
+    ['secrets', '--secret or --no-secret', ({ app }: Version) => app?.secrets.join()],
+    ['live', '--live or --no-live', ({ app }: Version) => app?.live.join()],
+  ] as const
+  const unclear = choices.filter(
+    ([field, , read]) => request[field] === undefined && read(current) !== read(newest),
+  )
+  if (newest.form !== current.form || unclear.length === 0) return
+  const names = unclear.map(([field, flags]) => `${field} (${flags})`).join(', ')
+  const message = `You have gone back to version ${current.number}, whose choices differ from those of version ${newest.number}. Say what the new version gets: ${names}.`
+  throw new AtelierError('BAD_REQUEST', message)
 }
 
 type Programs = Pick<AppSettings, 'python' | 'r' | 'profile' | 'cluster' | 'options'>

@@ -13,6 +13,8 @@ import { isFinal } from '../../placement/session-state.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { textList, textOrNull, time } from '../response-fields.ts'
 
+const CRASH_SHOWN_MS = 3 * 86_400_000
+
 export const form = z
   .enum(FORMS)
   .describe(
@@ -64,6 +66,10 @@ export const publicationResponse = z
     closed: textOrNull.describe('Why nobody can open it; null if its readers can.'),
     mayOpen: z.boolean().describe('True if you are its owner or a reader.'),
     offeredTo: textOrNull.describe('The user who may take it over. Null for other readers.'),
+    offer: z
+      .object({ readers: textList, hasSchedule: z.boolean() })
+      .optional()
+      .describe('Only for the user who may take it over.'),
     managed: z
       .object({
         readers: textList,
@@ -73,7 +79,9 @@ export const publicationResponse = z
           .nullable()
           .describe('The version of an app that takes over once it answers.'),
         problem: problem.describe('Why the last version has not gone live.'),
-        crash: problem.describe('The last failure of the current version of an app.'),
+        crash: problem.describe(
+          'The last failure of the current version of an app, within three days.',
+        ),
         session: textOrNull.describe('The session of an app, which has its log.'),
         state: z.enum(['awake', 'starting', 'asleep']).nullable().describe('Null for documents.'),
         isClosedByAdministrator: z.boolean(),
@@ -107,6 +115,7 @@ export interface View {
 export function publicationJson(publication: Publication, view: View): PublicationJson {
   const { id, name, user: owner, current, next, offeredTo, readers, visits, schedule } = publication
   const { user, isAdministrator, mayOpen, closure, session, publicUrl } = view
+  const { crash } = publication
   const isOwner = owner === user
   const manages = isOwner || isAdministrator
   const seesDetails = manages || offeredTo === user
@@ -118,7 +127,7 @@ export function publicationJson(publication: Publication, view: View): Publicati
     schedule,
     next: next && versionJson(next, true),
     problem: problemJson(publication.problem),
-    crash: problemJson(publication.crash),
+    crash: problemJson(crash && Date.now() - Date.parse(crash.at) < CRASH_SHOWN_MS ? crash : null),
     session: session?.id ?? null,
     state: current?.form === 'app' ? stateOf(session) : null,
     isClosedByAdministrator: publication.closedReason !== null,
@@ -133,6 +142,7 @@ export function publicationJson(publication: Publication, view: View): Publicati
     closed: closure ?? null,
     mayOpen,
     offeredTo: seesDetails ? offeredTo : null,
+    ...(offeredTo === user && { offer: { readers, hasSchedule: schedule !== null } }),
     ...(manages && { managed }),
   }
 }

@@ -18,11 +18,36 @@ export function versionWords({ form, app, hasCode }: VersionJson): string {
   return hasCode ? 'Notebook with code' : kindWords(form, app?.framework)
 }
 
+/** Names the kind of a version, and the secrets and live paths of an app. */
+export function choiceWords(version: VersionJson): string {
+  const { secrets = [], live = [] } = version.app ?? {}
+  const lists = Object.entries({ secrets, live }).filter(([, names]) => names.length > 0)
+  return [
+    versionWords(version),
+    ...lists.map(([what, names]) => `${what}: ${names.join(', ')}`),
+  ].join('; ')
+}
+
+/** Says what a colleague gets with a publication. */
+export function offerWords({ owner, current, offer }: PublicationJson): string {
+  const secrets = current?.app?.secrets.join(', ')
+  return [
+    `It keeps its address and its readers: ${readerWords(offer?.readers ?? [])}.`,
+    offer?.hasSchedule && `The schedule of ${owner} then updates it no more.`,
+    current?.app &&
+      `The app then runs as your account and can use all your files, so read its code first. For its environment and live data, you need access to ${current.source}.`,
+    secrets && `It gets your secrets ${secrets}.`,
+  ]
+    .filter(Boolean)
+    .join(' ')
+}
+
 export function stateWord({ closed, current, managed }: PublicationJson): string {
   if (closed !== null) return 'Closed'
   if (managed?.next) return 'Starting'
-  if (managed?.problem ?? managed?.crash) return 'Failed'
-  if (current === null) return 'No version yet'
+  if (current === null) return managed?.problem ? 'Failed' : 'No version yet'
+  if (managed?.crash && managed.state === 'asleep') return 'Failed'
+  if (managed?.problem && current.form !== 'app') return 'Outdated'
   return managed?.state ? APP_STATES[managed.state] : 'Live'
 }
 

@@ -148,6 +148,10 @@ const acceptPublication = {
   body: z
     .strictObject({
       name: publicationName.optional().describe('Default: its present name.'),
+      withSecrets: z
+        .boolean()
+        .optional()
+        .describe('Must be true for an app that names secrets, because it then gets yours.'),
       version: z
         .string()
         .optional()
@@ -198,10 +202,18 @@ export function publicationRoutes(api: Api, deps: PublicationDeps): void {
     changes: Parameters<typeof store.change>[1],
   ) => {
     await store.change({ id, user, origin: request.origin }, changes)
+    const { name, readers, offeredTo, closedReason, schedule } = changes
     request.record?.({
       action: 'publication.changed',
       user,
-      details: { publication: id, ...changes },
+      details: {
+        publication: id,
+        name,
+        with: readers,
+        to: offeredTo,
+        reason: closedReason,
+        schedule,
+      },
     })
     await known.read(id)
   }
@@ -311,9 +323,15 @@ export function publicationRoutes(api: Api, deps: PublicationDeps): void {
         'STATE_CHANGED',
         'It has another version than you saw. Check it and try again.',
       )
+    const secrets = current?.app?.secrets.join(', ')
+    if (secrets && body?.withSecrets !== true)
+      throw new AtelierError(
+        'BAD_REQUEST',
+        `The app would get your secrets ${secrets}. To agree, set withSecrets (--with-secrets).`,
+      )
     const limit = await publisher.requireRight(user, current?.form ?? 'file')
     await store.accept({ id, user, name, origin, version: version ?? null }, limit)
-    const details = { publication: id, from: publication.user }
+    const details = { publication: id, with: [publication.user] }
     request.record?.({ action: 'publication.passed', user, details })
     return { status: 200, body: await views.read(request, id) }
   })

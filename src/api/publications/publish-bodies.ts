@@ -7,6 +7,7 @@ import { lineOfText } from '../request-fields.ts'
 
 export const publicationName = z
   .string()
+  .max(50)
   .regex(
     PUBLICATION_NAME,
     'use up to 50 small letters, digits and single hyphens, as in sales-2027',

@@ -15,6 +15,7 @@ import { findResult, resultReader } from './bundles.ts'
 import { checkReaders } from './check-readers.ts'
 import { chooseTarget } from './choose-target.ts'
 import { type JobBundleDeps, withJobBundle } from './job-bundle.ts'
+import { readerWords } from './publication-words.ts'
 import { showsCode, targetFields } from './publish-bodies.ts'
 import { PUBLISH_ERRORS, published, publishedResponse, type PublishingDeps } from './published.ts'
 
@@ -115,11 +116,21 @@ export function publishJobRoutes(api: Api, deps: PublishJobDeps): void {
     const isSame = existing?.schedule === schedule.id
     const scheduleShowsCode = body.showsCode ?? (isSame && existing.scheduleShowsCode)
     await store.change({ id, user, origin }, { readers, schedule: schedule.id, scheduleShowsCode })
-    const details = { publication: id, schedule: schedule.id, readers }
+    const details = { publication: id, schedule: schedule.id, with: readers }
     request.record?.({ action: 'publication.changed', user, details })
+    const replaced =
+      existing?.current && !isSame
+        ? [
+            `Its results replace what your publication ${name} shows now. Readers: ${readerWords(readers)}.`,
+          ]
+        : []
     return {
       status: 201,
-      body: { publication: await views.read(request, id), version: null, warnings },
+      body: {
+        publication: await views.read(request, id),
+        version: null,
+        warnings: [...warnings, ...replaced],
+      },
     }
   })
 }

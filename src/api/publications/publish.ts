@@ -8,7 +8,7 @@ import type { PackHead } from '../../files/protocol.ts'
 import { FRAMEWORKS } from '../../ides/apps/published/published-run.ts'
 import { appHostOf } from '../../publications/apps/app-host.ts'
 import { nameOfPath } from '../../publications/names.ts'
-import type { AppSettings, Content, Publication } from '../../publications/publication.ts'
+import type { AppSettings, Content, Publication, Version } from '../../publications/publication.ts'
 import { sizeOf } from '../../publications/version-files.ts'
 import type { SessionCache } from '../../sessions/session-cache.ts'
 import { ownAddress } from '../../sessions/web-apps/app-address.ts'
@@ -16,9 +16,10 @@ import type { Api } from '../api.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import type { FileServers } from '../files/file-servers.ts'
 import { textList, textOrNull } from '../response-fields.ts'
+import { ownCommand } from '../../system/own-command.ts'
 import type { SignedIn } from '../sign-in/signed-in.ts'
 import { withPack } from './bundles.ts'
-import { choosePrograms, chooseTarget } from './choose-target.ts'
+import { choosePrograms, chooseTarget, refuseUnclearChoices } from './choose-target.ts'
 import { PUBLISH_ERRORS, published, publishedResponse, type PublishingDeps } from './published.ts'
 import { form, publicationResponse } from './publication-json.ts'
 import { pathBody, type PathRequest } from './publish-bodies.ts'
@@ -30,6 +31,7 @@ export interface PublishDeps extends PublishingDeps, Pick<Clients, 'clientOf'> {
   readonly fileServers: Pick<FileServers, 'open' | 'request'>
   readonly secrets: Pick<Secrets, 'list'>
   readonly sessionCache: Pick<SessionCache, 'get'>
+  readonly versions: (id: string) => Promise<readonly Version[]>
   readonly appDomain: () => string | undefined
   /** True if the site has a public address. A request from its server then says nothing about the names of apps. */
   readonly isShared: boolean
@@ -118,6 +120,8 @@ export function publishRoutes(api: Api, deps: PublishDeps): void {
     const { user, body } = request
     await publisher.requireRight(user, 'file')
     const target = await findTarget(deps, user, body)
+    const { current = null, id = '' } = target.existing ?? {}
+    if (current !== null) refuseUnclearChoices(body, current, await deps.versions(id))
     return withPack(
       fileServers,
       { user, ...toQuery(body, target.existing) },
@@ -205,8 +209,7 @@ async function toApp(
     domain === undefined &&
     (deps.isShared || ownAddress(appHostOf('app'), browser, domain) === undefined)
   ) {
-    const message =
-      'A published app needs a domain for apps, which this server lacks. An administrator adds one with: atelier setup --app-domain apps.example.org'
+    const message = `A published app needs a domain for apps, which this server lacks. An administrator adds one with: ${ownCommand('setup --app-domain apps.example.org')}`
     throw new AtelierError('APP_ADDRESS_MISSING', message)
   }
   const { secrets = earlier?.secrets ?? [] } = body

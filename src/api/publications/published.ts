@@ -69,7 +69,7 @@ export async function published(
     form,
     source,
     job: job?.id,
-    readers: checked.readers,
+    with: checked.readers,
   }
   request.record?.({ action: 'publication.published', user, details })
   const json = await deps.views.json(request, publication)

@@ -1,5 +1,10 @@
 import type { PublicationJson, VersionJson } from '../../api/publications/publication-json.ts'
-import { readerWords, stateWord, versionWords } from '../../api/publications/publication-words.ts'
+import {
+  offerWords,
+  readerWords,
+  stateWord,
+  versionWords,
+} from '../../api/publications/publication-words.ts'
 import { formatTime } from '../../system/formats/format-time.ts'
 import { formatBytes } from '../../system/formats/format-usage.ts'
 import { ownCommand } from '../../system/own-command.ts'
@@ -45,7 +50,7 @@ export function showText(
     readers: managed && readerWords(managed.readers),
     visits: managed?.visits.toString(),
     schedule: managed?.schedule,
-    offered: offeredTo,
+    offered: publication.offer ? offerWords(publication) : offeredTo,
     problem: managed?.problem?.message,
     crash: managed?.crash?.message,
   }

@@ -1,6 +1,11 @@
 import { resolve } from 'node:path'
 import type { PublicationJson } from '../../api/publications/publication-json.ts'
-import { copyWords, kindWords, readerWords } from '../../api/publications/publication-words.ts'
+import {
+  choiceWords,
+  copyWords,
+  kindWords,
+  readerWords,
+} from '../../api/publications/publication-words.ts'
 import type { PreviewJson } from '../../api/publications/publish.ts'
 import type { PublishedJson } from '../../api/publications/published.ts'
 import { EVERYBODY } from '../../publications/audience.ts'
@@ -164,7 +169,10 @@ export async function report(
       current === null ? message : `${message} Readers keep version ${current.number}.`,
     )
   }
-  const what = current === null ? 'No version yet' : `Version ${current.number}`
+  const what =
+    current === null
+      ? 'No version yet'
+      : `Version ${current.number} (${printable(choiceWords(current))})`
   stderr.write(
     `${what}. Readers: ${printable(readerWords(managed?.readers ?? []))}.${closed === null ? '' : ` ${closed}`}\n`,
   )

@@ -1,5 +1,5 @@
 // Decides what the path that a user publishes stands for.
-import { readFile, stat } from 'node:fs/promises'
+import { glob, readFile, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { AtelierError } from '../../errors.ts'
 import type { Framework } from '../../ides/apps/published/published-run.ts'
@@ -55,8 +55,9 @@ async function findInFolder(folder: string, framework: Framework | undefined): P
   const outputs = project === undefined ? ['.'] : named === undefined ? ['_site', '_book'] : [named]
   for (const output of outputs) {
     const site = join(folder, output)
-    if (await exists(join(site, 'index.html')))
-      return { kind: 'site', folder: site, name: 'index.html' }
+    if (!(await exists(join(site, 'index.html')))) continue
+    if (project !== undefined) await refuseStaleSite(folder, site)
+    return { kind: 'site', folder: site, name: 'index.html' }
   }
   return refuse(
     project === undefined
@@ -65,12 +66,23 @@ async function findInFolder(folder: string, framework: Framework | undefined): P
   )
 }
 
-async function findRendered(source: string, modifiedAt: number): Promise<string> {
+/** Refuses a Quarto site with a page that is older than its source. */
+async function refuseStaleSite(project: string, site: string): Promise<void> {
+  for await (const page of glob('**/*.html', { cwd: site })) {
+    const sources = ['qmd', 'Rmd', 'ipynb', 'md'].map((ending) => page.replace(/html$/, ending))
+    const renderedAt = (await modifiedAt(join(site, page))) ?? Infinity
+    for (const source of sources)
+      if (((await modifiedAt(join(project, source))) ?? 0) > renderedAt)
+        refuse(
+          `${source} has changed since it was rendered. Run "quarto render" first. To publish the site as it is, name ${site}.`,
+        )
+  }
+}
+
+async function findRendered(source: string, editedAt: number): Promise<string> {
   const candidates = ['html', 'pdf', 'docx'].map((ending) => source.replace(/\w+$/, ending))
-  const times = await Promise.all(
-    candidates.map(async (path) => (await stat(path).catch(() => undefined))?.mtimeMs),
-  )
-  const current = candidates.find((_, index) => (times[index] ?? -1) >= modifiedAt)
+  const times = await Promise.all(candidates.map(modifiedAt))
+  const current = candidates.find((_, index) => (times[index] ?? -1) >= editedAt)
   if (current !== undefined) return current
   const name = basename(source)
   if (times.some((time) => time !== undefined))
@@ -81,8 +93,12 @@ async function findRendered(source: string, modifiedAt: number): Promise<string>
   )
 }
 
+async function modifiedAt(path: string): Promise<number | undefined> {
+  return (await stat(path).catch(() => undefined))?.mtimeMs
+}
+
 async function exists(path: string): Promise<boolean> {
-  return (await stat(path).catch(() => undefined)) !== undefined
+  return (await modifiedAt(path)) !== undefined
 }
 
 function refuse(message: string): never {

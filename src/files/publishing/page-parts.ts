@@ -12,6 +12,8 @@ export const MAX_TEXT_BYTES = 200 * 1024 * 1024
 const LOADING_ATTRIBUTES = ['src', 'data', 'poster', 'data-src', 'data-background-image']
 const CSS_ADDRESS = /url\(\s*['"]?([^'")\s]{1,1000})|@import\s+['"]([^'"]{1,1000})/g
 const MARKDOWN_PICTURE = /!\[[^\]\n]{0,1000}\]\(\s*(?:<([^>\n]{1,1000})>|([^)\s]{1,1000}))/g
+const SCRIPT_ADDRESS =
+  /\b(?:fetch|import|d3\.[a-z]{3,4})\(\s{0,20}['"`]([^'"`\n]{1,300})['"`]|\b(?:from|import)\s{0,20}['"](\.\.?\/[^'"\n]{1,300})['"]/g
 /** Quarto, R Markdown and htmlwidgets keep there what the scripts of a page load later. */
 const PARTS_FOLDER = /^(?:[^/]+\/)*?[^/]+_files(?=\/)/
 
@@ -19,12 +21,14 @@ const PARTS_FOLDER = /^(?:[^/]+\/)*?[^/]+_files(?=\/)/
 interface Addresses {
   readonly loaded: readonly string[]
   readonly linked: readonly string[]
+  /** Those that its scripts seem to load. Libraries name many that do not exist. */
+  readonly scripted?: readonly string[]
 }
 
 export const withoutHidden: Rule = async (path) => (isHidden(path) ? 'skip' : 'copy')
 
 export function findHtmlAddresses(html: string): Addresses {
-  const [loaded, linked]: [string[], string[]] = [[], []]
+  const [loaded, linked, scripted]: [string[], string[], string[]] = [[], [], []]
   let tag = ''
   const parser = new Parser({
     onopentag(name, attributes) {
@@ -36,11 +40,14 @@ export function findHtmlAddresses(html: string): Addresses {
         loaded.push(...srcset.split(',').map((each) => each.trim().split(' ')[0] ?? ''))
       loaded.push(...findAll(CSS_ADDRESS, style))
     },
-    ontext: (text) => void (tag === 'style' && loaded.push(...findAll(CSS_ADDRESS, text))),
+    ontext(text) {
+      if (tag === 'style') loaded.push(...findAll(CSS_ADDRESS, text))
+      if (tag === 'script') scripted.push(...findAll(SCRIPT_ADDRESS, text))
+    },
     onclosetag: () => void (tag = ''),
   })
   parser.end(html)
-  return { loaded, linked }
+  return { loaded, linked, scripted }
 }
 
 export function findNotebookAddresses({ cells }: Notebook): Addresses {
@@ -64,10 +71,18 @@ export async function addParts(
   path: string,
   given?: Addresses,
 ): Promise<void> {
-  const { loaded, linked } = given ?? (await addressesOf(selection, path))
+  const { loaded, linked, scripted = [] } = given ?? (await addressesOf(selection, path))
   const toPaths = (addresses: readonly string[]) =>
     new Set(addresses.flatMap((address) => toPath(dirname(path), address) ?? []))
-  for (const part of toPaths(loaded)) {
+  const parts = toPaths(loaded)
+  // A script imports relative to itself, but fetches relative to its page.
+  for (const part of [
+    ...toPaths(scripted),
+    ...scripted.flatMap((address) => toPath('.', address) ?? []),
+  ])
+    if ((await lstat(join(selection.top, part)).catch(() => undefined))?.isDirectory() === false)
+      parts.add(part)
+  for (const part of parts) {
     if (selection.has(part)) continue
     if (isHidden(part)) selection.leaveOut(part)
     else if (await selection.addFile(part)) {
@@ -82,11 +97,14 @@ export async function addParts(
 
 async function addressesOf(selection: Selection, path: string): Promise<Addresses> {
   const { origin, size = 0 } = selection.files.find((file) => file.path === path) ?? {}
-  const isCss = /\.css$/i.test(path)
-  if (origin === undefined || size > MAX_TEXT_BYTES || !(isCss || /\.html?$/i.test(path)))
-    return { loaded: [], linked: [] }
+  const kind = /\.(css|m?js|html?)$/i.exec(path)?.[1]?.toLowerCase()
+  const none = { loaded: [], linked: [] }
+  if (origin === undefined || size > MAX_TEXT_BYTES || kind === undefined) return none
   const text = await reading(origin.path, () => readFile(origin.path, 'utf8'))
-  return isCss ? { loaded: findAll(CSS_ADDRESS, text), linked: [] } : findHtmlAddresses(text)
+  if (kind === 'css') return { ...none, loaded: findAll(CSS_ADDRESS, text) }
+  return kind.endsWith('js')
+    ? { ...none, scripted: findAll(SCRIPT_ADDRESS, text) }
+    : findHtmlAddresses(text)
 }
 
 /** Returns the path that an address names from a folder; undefined unless it is relative. */

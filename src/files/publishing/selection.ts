@@ -52,10 +52,11 @@ export class Selection {
     throw new AtelierError('BAD_REQUEST', message)
   }
 
-  /** Adds a file by its path below the top. Returns false, and notes that, if it is missing or outside. */
+  /** Adds a file by its path below the top. Returns false, and notes that, if it is missing, hidden or outside. */
   async addFile(path: string): Promise<boolean> {
     const real = await realpath(join(this.top, path)).catch(() => '')
-    const stats = contains(this.top, real) ? await stat(real).catch(() => undefined) : undefined
+    const isInside = contains(this.top, real) && !isHidden(relative(this.top, real))
+    const stats = isInside ? await stat(real).catch(() => undefined) : undefined
     if (stats?.isFile() === true && !path.startsWith('../')) this.addOriginal(path, real, stats)
     else this.leaveOut(path)
     return this.has(path)

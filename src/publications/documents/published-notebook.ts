@@ -6,14 +6,22 @@ import {
   textOf,
 } from '../../system/formats/notebook-json.ts'
 
+/** A comment in Markdown. The group is code, in which the same characters are text. */
+const COMMENT = /(```[^]*?(?:```|$)|`[^`\n]*`)|<!--[^]*?(?:-->|$)/g
+/** The marks of Quarto, and the tags of Jupyter Book and nbconvert. */
+const HIDING_OPTION = /^#\| *(?:include|output): *false\b/im
+const HIDING_TAG = /^(?:remove|hide)[-_](?:cell|output)$/
+
 /**
  * Returns a notebook with only its text and its results. Tracebacks and warnings quote code, and metadata may have
- * parameters, so these go too.
+ * parameters, so these go too. So do comments, and the cells that the author has hidden.
  */
 export function withoutCode({ cells }: Notebook): Notebook {
   const kept = cells.flatMap((cell): readonly Json[] => {
     const { cell_type: type, source, attachments } = cell
-    if (type === 'markdown') return [{ cell_type: type, metadata: {}, source, attachments }]
+    if (isHidden(cell)) return []
+    const text = textOf(source).replaceAll(COMMENT, '$1')
+    if (type === 'markdown') return [{ cell_type: type, metadata: {}, source: text, attachments }]
     const outputs = outputsOf(cell).flatMap(publicOutput)
     if (type !== 'code' || outputs.length === 0) return []
     return [{ cell_type: type, metadata: {}, source: '', execution_count: null, outputs }]
@@ -29,6 +37,15 @@ export function isIncomplete({ cells }: Notebook): boolean {
       cell['execution_count'] == null &&
       textOf(cell['source']).trim() !== '' &&
       !textOf(objectOf(cell['metadata'])['tags']).includes('skip-execution'),
+  )
+}
+
+function isHidden({ cell_type: type, source, metadata }: Json): boolean {
+  const { tags, jupyter } = objectOf(metadata)
+  if (Array.isArray(tags) && tags.some((tag) => HIDING_TAG.test(textOf(tag)))) return true
+  return (
+    type === 'code' &&
+    (objectOf(jupyter)['outputs_hidden'] === true || HIDING_OPTION.test(textOf(source)))
   )
 }
 

@@ -2,7 +2,7 @@ import { Alert, Anchor, Group, Stack, Text } from '@mantine/core'
 import { useState, type FormEvent, type ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { PublicationJson } from '../../api/publications/publication-json.ts'
-import { readerWords, versionWords } from '../../api/publications/publication-words.ts'
+import { choiceWords, readerWords } from '../../api/publications/publication-words.ts'
 import type { PublishedJson } from '../../api/publications/published.ts'
 import { formatCount } from '../../system/formats/format-count.ts'
 import { formatBytes } from '../../system/formats/format-usage.ts'
@@ -33,7 +33,7 @@ export function Management({ isOwner, ...props }: Managed & { isOwner: boolean }
       {next && (
         <Alert role="status">The new version is starting. It takes over once it answers.</Alert>
       )}
-      <Failure title="The last version has not gone live" failure={problem} />
+      <Failure title="Readers have not got the newest version" failure={problem} />
       <Failure title="The app has crashed" failure={crash} />
       <Text size="sm">
         {formatCount(visits, 'visit')}. Readers: {readerWords(readers)}.
@@ -60,7 +60,7 @@ export function Management({ isOwner, ...props }: Managed & { isOwner: boolean }
         </Group>
       )}
       {isOwner && <Readers key={readers.join()} {...props} />}
-      {isOwner && publication.current && <Versions publication={publication} />}
+      {isOwner && <Versions publication={publication} />}
       {isOwner && state !== null && <SectionTitle>Log</SectionTitle>}
       {isOwner && state === 'asleep' && (
         <Hint>The app sleeps. Its log begins with the next visit.</Hint>
@@ -126,6 +126,7 @@ function Versions({ publication }: { publication: PublicationJson }): ReactNode 
       { number },
       { onError: (error) => showProblem('The version was not changed', error) },
     )
+  if (versions.length === 0) return null
   return (
     <>
       <SectionTitle>Versions</SectionTitle>
@@ -135,7 +136,7 @@ function Versions({ publication }: { publication: PublicationJson }): ReactNode 
             <FigureCell label="Version">{version.number}</FigureCell>
             <Cell label="Date">{formatExactly(version.ranAt ?? version.createdAt)}</Cell>
             <Cell label="Content">
-              {versionWords(version)}: {version.source ?? `job ${version.job}`}
+              {choiceWords(version)}. From {version.source ?? `job ${version.job}`}
             </Cell>
             <FigureCell label="Size">{formatBytes(version.bytes)}</FigureCell>
             <td role="cell">

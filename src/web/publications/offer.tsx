@@ -1,6 +1,7 @@
 import { Alert, Button, Group, Stack, Text, TextInput } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
 import type { PublicationJson } from '../../api/publications/publication-json.ts'
+import { offerWords } from '../../api/publications/publication-words.ts'
 import { SmallButton } from '../shell/buttons.tsx'
 import { showProblem } from '../shell/show-problem.ts'
 import { CopyFiles } from './publication-content.tsx'
@@ -12,16 +13,10 @@ export function Offer({ publication }: { publication: PublicationJson }): ReactN
   const [name, setName] = useState(publication.name)
   const accept = useAction(publication, 'POST', '/accept')
   const decline = useAction(publication, 'PUT', '/offer')
-  const secrets = current?.app?.secrets.join(', ')
   return (
     <Alert title={`You can take over ${publication.name} from ${owner}`} role="region">
       <Stack gap="xs" align="flex-start">
-        <Text size="sm">
-          It keeps its address and its readers.
-          {current?.form === 'app' &&
-            ' The app then runs as your account and can use all your files, so read its code first.'}
-          {secrets && ` It gets your secrets ${secrets}.`}
-        </Text>
+        <Text size="sm">{offerWords(publication)}</Text>
         <TextInput
           label="Name among your publications"
           value={name}
@@ -33,7 +28,7 @@ export function Offer({ publication }: { publication: PublicationJson }): ReactN
             size="compact-md"
             fz="sm"
             loading={accept.isPending}
-            onClick={() => accept.mutate({ name, version: current?.id })}
+            onClick={() => accept.mutate({ name, version: current?.id, withSecrets: true })}
           >
             Take over
           </Button>

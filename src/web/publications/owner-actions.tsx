@@ -28,7 +28,7 @@ export function OwnerActions({ publication, managed }: Managed): ReactNode {
           field={{ key: 'user', label: 'User name' }}
         >
           It passes when the colleague accepts it on the page Publications. Its address and its
-          readers stay.
+          readers stay, but the owner's schedule stops updating it.
         </Question>
       ) : (
         <SmallButton onClick={() => offer.mutate({ user: null }, reported)}>

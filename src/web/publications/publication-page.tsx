@@ -90,7 +90,9 @@ function Details({ publication }: { publication: PublicationJson }): ReactNode {
       </Group>
       {closed !== null && <Alert color="yellow">{closed}</Alert>}
       {current === null && !managed && (
-        <Text>It has no version yet. Its schedule publishes the first good result.</Text>
+        <Text>
+          It has no version at the moment. Its owner or its schedule publishes the next one.
+        </Text>
       )}
       {showsContent ? (
         <PublicationContent key={current.id} publication={publication} version={current} />

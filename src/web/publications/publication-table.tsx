@@ -27,6 +27,7 @@ const LOOKS: Readonly<Record<string, SignLook>> = {
   Starting: { icon: IconLoader2, tone: 'busy' },
   Waking: { icon: IconLoader2, tone: 'busy' },
   Failed: { icon: IconAlertTriangle, tone: 'bad' },
+  Outdated: { icon: IconAlertTriangle, tone: 'warn' },
   Closed: { icon: IconLock, tone: 'warn' },
 }
 

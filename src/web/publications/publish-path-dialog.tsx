@@ -3,6 +3,7 @@ import { useDebouncedValue } from '@mantine/hooks'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useState, type ReactNode } from 'react'
 import { copyWords, kindWords, parseNames } from '../../api/publications/publication-words.ts'
+import type { VersionJson } from '../../api/publications/publication-json.ts'
 import type { PreviewJson } from '../../api/publications/publish.ts'
 import { FRAMEWORK_TITLES } from '../../ides/apps/published/published-run.ts'
 import { PUBLICATION_NAME } from '../../publications/names.ts'
@@ -74,7 +75,7 @@ export function PublishPathDialog(props: {
   return (
     <PublishDialog
       route="/publications"
-      fields={isCurrent ? fields : undefined}
+      fields={isCurrent ? withShown(fields, earlier) : undefined}
       name={name}
       suggestion={preview?.name}
       isSource={({ id }) => id === preview?.existing?.id}
@@ -134,7 +135,14 @@ export function PublishPathDialog(props: {
   )
 }
 
-function toFields({ showsCode, framework, command, live, secrets }: Draft): object {
+/** Adds the choices that the dialog shows, because after a rollback the server assumes none. */
+function withShown(fields: ReturnType<typeof toFields>, earlier: VersionJson | undefined): object {
+  const app = fields.framework === null ? undefined : earlier?.app
+  const { showsCode = earlier?.hasCode, live = app?.live, secrets = app?.secrets } = fields
+  return { ...fields, showsCode, live, secrets }
+}
+
+function toFields({ showsCode, framework, command, live, secrets }: Draft) {
   return {
     showsCode,
     framework: framework === '' ? null : framework,

@@ -129,7 +129,7 @@ const PARTS: readonly (readonly [path: RegExp, address: string])[] = [
   [/^\/schedules/, '/manual/users/jobs.html#schedules'],
   [/^\/files/, '/manual/users/files.html'],
   [/^\/publications/, '/manual/users/publishing.html'],
-  [/^\/admin\/publications/, '/manual/administrators/publishing.html'],
+  [/^\/admin\/publications/, '/manual/administrators/publications.html'],
   [/^\/tokens/, '/manual/users/api.html'],
   [/^\/client|\/ssh$/, '/manual/users/ssh.html'],
   [/^\/hub\//, '/manual/users/notebooks.html#links-that-open-a-repository'],

@@ -8,7 +8,7 @@ t.test("a page that is not Atelier's own lacks the rights of an administrator", 
   ]) {
     const deps = {
       signIns: {
-        visitor: async () => ({ signIn: { id: 'a' }, user: 'boss', role: 'administrator' }),
+        reader: async () => ({ signIn: { id: 'a' }, user: 'boss', role: 'administrator' }),
         renewal: async () => undefined,
         follow: () => () => undefined,
       },

@@ -247,6 +247,7 @@ for (const [name, change] of Object.entries(CHANGES)) {
         { kind: 'token', id: 'token' },
         { kind: 'session', id: 'ended', version: 2 },
         { kind: 'session', id: 'shared', version: 2 },
+        { kind: 'readers', id: 'user' },
         ...heirs.map((id) => ({ kind: 'user', id })),
       ],
     )

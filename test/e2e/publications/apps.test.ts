@@ -140,17 +140,6 @@ t.test('apps have lasting addresses', async (t) => {
     await untilAnswers()
   })
 
-  await t.test(
-    'it is back after the death of its node, with the same address and readers',
-    async (t) => {
-      const session = await owner.session((await untilState('awake')).managed?.session ?? '')
-      const [dead, alive] = session.node === first.name ? [first, second] : [second, first]
-      await dead.die()
-      t.match(await json(await (await enter(member.at(alive.address)))()), { word: 'two' })
-      await dead.revive()
-    },
-  )
-
   await t.test('a removal of a reader ends open connections on all nodes', async (t) => {
     const streams = [await request('/stream'), await (await enter(member))('/stream')]
     t.same(
@@ -162,8 +151,29 @@ t.test('apps have lasting addresses', async (t) => {
     t.equal((await request()).statusCode, 404)
   })
 
+  await t.test('a colleague who takes it over must agree that it gets secrets', async (t) => {
+    await owner.request('PUT', `${api}/offer`, { user: accounts.member.name })
+    t.match(await member.request('POST', `${api}/accept`, {}), {
+      status: 400,
+      body: { error: { message: /NAMED/ } },
+    })
+  })
+
+  let survivor = owner
+  await t.test(
+    'it is back after the death of its node, with the same address and readers',
+    async (t) => {
+      await owner.request('PATCH', api, { readers: [group] })
+      const session = await owner.session((await untilState('awake')).managed?.session ?? '')
+      const [dead, alive] = session.node === first.name ? [first, second] : [second, first]
+      await dead.die()
+      t.match(await json(await (await enter(member.at(alive.address)))()), { word: 'two' })
+      survivor = owner.at(alive.address)
+    },
+  )
+
   await t.test('its removal stops it, and the audit log has its history', async (t) => {
-    t.equal((await owner.request('DELETE', api)).status, 204)
+    t.equal((await survivor.request('DELETE', api)).status, 204)
     await until(
       async () =>
         (await execa('pgrep', ['-u', accounts.owner.name, '-f', 'serve.py'], { reject: false }))

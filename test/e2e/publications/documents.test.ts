@@ -151,7 +151,8 @@ t.test('documents have lasting addresses', async (t) => {
         ),
       )
       const { body } = await visit(member, record.url)
-      for (const part of ['fitted &#60;b&#62;seed-42', 'fitted &#60;b&#62;$1']) t.match(body, part)
+      t.match(body, 'fitted &#60;b&#62;seed-42')
+      t.match((await visit(member, `${record.url}script.txt`)).body, 'fitted <b>$1')
       t.notMatch(body, 'hunter2')
     },
   )

@@ -1,14 +1,7 @@
 import { join } from 'node:path'
 import t from 'tap'
-import { ApiUser } from '../../fixtures/api.ts'
-import { startTestCluster } from '../../fixtures/cluster.ts'
-import { makeAccount } from '../../fixtures/identity/accounts.ts'
-import {
-  CLIENT,
-  clientSecretFile,
-  startIdentityProvider,
-} from '../../fixtures/identity/identity-provider.ts'
 import { signIn } from '../../fixtures/identity/openid-steps.ts'
+import { startReaderSite } from '../../fixtures/identity/reader-site.ts'
 import { publish, visit, writeFiles } from '../../fixtures/publications.ts'
 import { findAccount } from '../../../src/system/accounts/accounts.ts'
 import { until } from '../../fixtures/until.ts'
@@ -16,37 +9,7 @@ import { until } from '../../fixtures/until.ts'
 const ALLOWED = /^\/(?:me$|publications(?:\/\{id\})?$|site|sign-|health|openapi)/
 
 t.test('a group of the identity provider can only read', async (t) => {
-  const provider = await startIdentityProvider(t)
-  const [ann, bob] = [await makeAccount(t), await makeAccount(t)]
-  const name = `board-${process.pid}`
-  provider.users
-    .set('ann', { preferred_username: ann.name, groups: ['staff', 'admins'] })
-    .set('bob', { preferred_username: bob.name, groups: ['company'] })
-    .set('eva', { preferred_username: name, groups: ['company', 'finance'] })
-    .set('out', { preferred_username: 'outsider', groups: ['finance'] })
-  const auth = {
-    method: 'openid',
-    openid_issuer: provider.issuer,
-    openid_client_id: CLIENT.id,
-    openid_client_secret_file: await clientSecretFile(t),
-    openid_scopes: ['openid', 'profile', 'groups'],
-    required_group: 'staff',
-    admin_group: 'admins',
-    reader_group: 'company',
-  }
-  const cluster = await startTestCluster(t, {
-    nodes: 1,
-    settings: { auth, api: { sign_ins_per_minute: 1000 } },
-  })
-  const address = cluster.nodes[0]?.address ?? ''
-  provider.register(address)
-  const signInAs = async (login: string) =>
-    new ApiUser({ address, cookie: (await signIn(provider, address, login)).browser.cookie })
-  const [owner, reader, withAccount] = [
-    await signInAs('ann'),
-    await signInAs('eva'),
-    await signInAs('bob'),
-  ]
+  const { provider, address, ann, name, owner, reader, withAccount } = await startReaderSite(t)
   const path = join(await writeFiles(ann.home, { 'sales.html': 'January' }, ann), 'sales.html')
   const { url } = await publish(owner, { path, readers: ['@finance'] })
 

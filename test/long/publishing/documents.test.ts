@@ -4,7 +4,6 @@ import t from 'tap'
 import type { PublicationJson } from '../../../src/api/publications/publication-json.ts'
 import { TEST_CACHE } from '../../fixtures/cache.ts'
 import { untilPublication, writeFiles } from '../../fixtures/publications.ts'
-import { until } from '../../fixtures/until.ts'
 import { startPublishing } from './publishing-user.ts'
 
 const QUARTO = join(TEST_CACHE, 'ides/rstudio/env')
@@ -148,7 +147,9 @@ t.test('documents in a browser', async (t) => {
       await screenshot(page, 'publications')
       await page.getByRole('link', { name: 'sums', exact: true }).click()
       await page.getByText('Köln').waitFor()
-      t.match(await cli.json('publication', 'show', 'sums'), { managed: { readers: ['*'] } })
+      t.same((await cli.json<PublicationJson>('publication', 'show', 'sums')).managed?.readers, [
+        '*',
+      ])
     },
   )
 
@@ -183,7 +184,7 @@ t.test('documents in a browser', async (t) => {
       t.same((reached as unknown[]).filter(Boolean), [])
       t.equal(await page.evaluate('origin'), 'null')
       t.ok(await page.evaluate('fetch(location.href).then(({ ok }) => ok)'), 'but its own files')
-      await until(async () => (await user.session(session.id)).desired === 'running')
+      t.match(await user.session(session.id), { desired: 'running' })
     },
   )
 })

@@ -268,7 +268,7 @@ function erasing(context: CliContext): readonly Command[] {
   const erase = selecting('erase', {
     summary: 'erase what Atelier stores about a user',
     description:
-      'Erases the records of a user who has no access and no running work, for good. Usage and the audit log keep their figures and actions under a pseudonym. A lock ends too, so disable the account first. The home directory stays.',
+      "Erases the records of a user who has no access and no running work, for good, also the user's publications. Usage and the audit log keep their figures and actions under a pseudonym. A lock ends too, so disable the account first. The home directory stays.",
     examples: [
       ['atelier user erase ada --yes', 'erases a user who has left'],
       ['atelier user erase --list leavers.csv', 'lists the users that --yes would erase'],

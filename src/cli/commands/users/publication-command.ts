@@ -1,7 +1,9 @@
 import { resolve } from 'node:path'
 import { Command } from 'commander'
 import type { PublicationJson, VersionJson } from '../../../api/publications/publication-json.ts'
+import { offerWords } from '../../../api/publications/publication-words.ts'
 import type { PublishedJson } from '../../../api/publications/published.ts'
+import { formatTime } from '../../../system/formats/format-time.ts'
 import { apiCommand } from '../../api-command.ts'
 import type { ApiClient } from '../../client/api-client.ts'
 import { connect } from '../../client/connect.ts'
@@ -15,7 +17,13 @@ import { withReaders } from '../../options/reader-options.ts'
 import { print } from '../../print.ts'
 import { publicUrl } from '../../publications/public-url.ts'
 import { listText, showText } from '../../publications/publication-texts.ts'
-import { PUBLISH_MS, type ReaderOptions, report, toReaders } from '../../publications/publish.ts'
+import {
+  printable,
+  PUBLISH_MS,
+  type ReaderOptions,
+  report,
+  toReaders,
+} from '../../publications/publish.ts'
 import { printSessionLog } from '../../session-logs.ts'
 
 type Options = LocalOptions & JsonOption
@@ -131,17 +139,20 @@ export function publicationCommand(context: CliContext): Command {
   leaf(
     'logs',
     'show the log of an app',
-    'Shows the output of an app that is awake, or else the last lines before its last failure.',
+    'Shows the last lines before the last failure of an app, and its output while it is awake.',
     ['atelier publication logs sales --follow', 'also prints new lines'],
   )
     .option('-f, --follow', 'keep printing new output')
     .action(async (text: string, options: Options & { follow?: true }) => {
       const { name, managed } = (await find(text, options)).publication
+      const failure = managed?.crash ?? managed?.problem
+      if (failure?.log)
+        context.stdout.write(
+          `Before the failure of ${formatTime(failure.at)}:\n${failure.log.trimEnd()}\n\n`,
+        )
       if (managed?.session && managed.state !== 'asleep')
-        return printSessionLog(context, managed.session, options)
-      const log = (managed?.crash ?? managed?.problem)?.log
-      if (log) context.stdout.write(`${log.trimEnd()}\n`)
-      else
+        await printSessionLog(context, managed.session, options)
+      else if (!failure?.log)
         context.stderr.write(
           `atelier: ${name} has no log. Only your own app has one, while it is awake.\n`,
         )
@@ -167,8 +178,12 @@ export function publicationCommand(context: CliContext): Command {
   )
     .argument('[colleague]', 'a user name; without one, the offer is withdrawn or declined')
     .action(async (text: string, user: string | undefined, options: Options) => {
-      const { call, done } = await find(text, options)
+      const { publication, call, done } = await find(text, options)
       await call('PUT', '/offer', { user: user ?? null })
+      if (user !== undefined && publication.managed?.schedule)
+        context.stderr.write(
+          `atelier: When ${user} accepts it, its present schedule stops updating it.\n`,
+        )
       done(user === undefined ? 'not offered' : `offered to ${user}`)
     })
   leaf(
@@ -178,9 +193,12 @@ export function publicationCommand(context: CliContext): Command {
     ['atelier publication accept sales', 'makes you its owner'],
   )
     .option('--name <name>', 'its name among your publications')
-    .action(async (text: string, options: Options & { name?: string }) => {
+    .option('--with-secrets', 'give the app your secrets of the names that it uses')
+    .action(async (text: string, options: Options & { name?: string; withSecrets?: true }) => {
       const { publication, call, done } = await find(text, options)
-      await call('POST', '/accept', { name: options.name, version: publication.current?.id })
+      const { name, withSecrets } = options
+      if (publication.offer) context.stderr.write(`${printable(offerWords(publication))}\n`)
+      await call('POST', '/accept', { name, withSecrets, version: publication.current?.id })
       done('is yours')
     })
   leaf(

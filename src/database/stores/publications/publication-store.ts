@@ -20,6 +20,9 @@ import {
 } from './publication-rows.ts'
 import { addDraft, goLive, removeUntried, tryNext } from './version-changes.ts'
 
+const WITHOUT_SCHEDULE =
+  'The schedule of its earlier owner does not update it. Publish a schedule of your own under its name.'
+
 const IS_EMPTY = `schedule is null and problem is null
   and not exists (select from atelier.publication_versions where publication = publications.id)`
 
@@ -214,9 +217,16 @@ async function accept(
   await requireFreeName(transaction, taken, name)
   const rows = await transaction.query(
     `update atelier.publications
-     set user_name = $2, name = $3, offered_to = null, schedule = null, next_version = null, problem = null, crash = null
+     set user_name = $2, name = $3, offered_to = null, schedule = null, next_version = null, crash = null,
+       problem = case when schedule is not null then $5::jsonb end
      where id = $1 and offered_to = $2 and current_version is not distinct from $4 returning 1`,
-    [id, user, name, version],
+    [
+      id,
+      user,
+      name,
+      version,
+      storable({ message: WITHOUT_SCHEDULE, log: null, at: new Date().toISOString() }),
+    ],
   )
   if (rows.length === 0) throw new AtelierError('PUBLICATION_NOT_FOUND')
   await transaction.query(

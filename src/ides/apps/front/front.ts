@@ -40,6 +40,7 @@ export async function runFront(context: FrontContext): Promise<number> {
     ...place,
     environment,
     isPrivate: Boolean(privatePort),
+    isPublished: settings.published !== undefined,
     hasSecret: settings.secretHeader !== undefined,
     log,
   })

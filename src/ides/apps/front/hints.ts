@@ -19,6 +19,7 @@ interface HintDeps extends AppEndpoints {
   readonly environment: NodeJS.ProcessEnv
   /** True if the Launcher has closed the port to other accounts and computers. */
   readonly isPrivate: boolean
+  readonly isPublished?: boolean
   readonly hasSecret: boolean
   readonly log: (line: string) => void
 }
@@ -45,7 +46,7 @@ export class Hints {
     if (!isReady) {
       if (usesPort || usesSocket) {
         this.#give(
-          'It listens, but is not ready. If that stays so, ready_path or keep_path is wrong.',
+          `It listens, but is not ready.${this.#deps.isPublished ? '' : ' If that stays so, ready_path or keep_path is wrong.'}`,
           WAIT_MARK,
         )
       } else if (ports.length > 0) {

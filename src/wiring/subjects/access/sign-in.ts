@@ -119,7 +119,7 @@ export function wireSignIn(opened: OpenedNode, deps: SignInDeps) {
     isAssigned,
     nameOf,
     onlyReads(groups) {
-      const { reader_group: readers, required_group: required } = live.config.auth
+      const [readers, required] = [live.config.auth.reader_group, live.config.auth.required_group]
       const isIn = (named: typeof readers) =>
         requiredGroups(named).some((group) => groups.includes(group))
       return isIn(readers) && !isIn(required)

@@ -175,6 +175,7 @@ function addRoutes(
     ...publishing,
     fileServers,
     secrets: deps.secrets,
+    versions: (id) => store.versions(id),
     sessionCache: deps.work.sessionCache,
     clientOf: deps.clientOf,
     appDomain: () => live.config.routing.app_domain,
