@@ -42,9 +42,9 @@ t.test('apps of real frameworks', async (t) => {
         framework === 'gradio'
           ? until(async () => text.test(await page.getByLabel('Told').inputValue()))
           : page.getByText(text).waitFor()
-      await told(/^waiting\s*$/)
+      await told(/^waiting$/)
       await page.getByRole('button', { name: 'Go', exact: true }).click()
-      await told(/ works\s*$/)
+      await told(/ works$/)
       t.match(page.url(), new RegExp(`^http://${id}--app\\.localhost:`))
       await screenshot(page, `published-${framework}`)
       await page.close()

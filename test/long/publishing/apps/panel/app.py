@@ -1,5 +1,5 @@
 import panel
 
-told = panel.pane.Markdown('waiting')
-go = panel.widgets.Button(name='Go', on_click=lambda _: told.param.update(object='It works'))
+told = panel.widgets.StaticText(value='waiting')
+go = panel.widgets.Button(name='Go', on_click=lambda _: told.param.update(value='It works'))
 panel.Column(go, told).servable()
