@@ -1,11 +1,18 @@
 import { randomBytes } from 'node:crypto'
-import { cpSync, writeFileSync } from 'node:fs'
+import { chownSync, cpSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
-import { TEST_CACHE } from '../../test/fixtures/cache.ts'
-import { open, publish, untilPublication, visit } from '../../test/fixtures/publications.ts'
+import type { ApiUser } from '../../test/fixtures/api.ts'
+import {
+  NAVIGATION,
+  open,
+  publish,
+  untilPublication,
+  visit,
+} from '../../test/fixtures/publications.ts'
 import { jobAccount } from '../job-start/job-account.ts'
 import { runWrk } from '../load/wrk.ts'
 import type { Figure } from '../report/result.ts'
@@ -19,6 +26,7 @@ import type { BenchCase } from './bench-case.ts'
 const TESTS = fileURLToPath(new URL('../../../test/long/', import.meta.url))
 const DOCUMENT_BYTES = 1_000_000
 const POLL_MS = 20
+const MAX_START_MS = 30_000
 
 /** The command with which a user starts each app by hand, on $PORT. */
 const BARE_STARTS = {
@@ -91,12 +99,15 @@ export const wakeCase: BenchCase = {
   name: 'published-wake',
   async run({ workplace, effort, say }) {
     await execa(join(TESTS, 'publishing/install.sh'))
+    const { stdout: cache } = await execa('sh', [join(TESTS, '../fixtures/cache.sh')])
     const atelier = await startWholeAtelier(workplace)
-    const { user, moments: project } = atelier
+    const { user } = atelier
+    const project = workplace.folder('project')
     const { uid, gid, home } = await jobAccount()
+    chownSync(project, uid, gid)
     const venv = join(project, '.venv')
     await execa(
-      join(TEST_CACHE, 'published/bin/python3'),
+      join(cache, 'published/bin/python3'),
       ['-m', 'venv', '--without-pip', '--system-site-packages', venv],
       { uid, gid },
     )
@@ -104,7 +115,8 @@ export const wakeCase: BenchCase = {
     for (const [name, command] of Object.entries(BARE_STARTS)) {
       const path = join(project, name)
       cpSync(join(TESTS, 'browser/apps', name), path, { recursive: true })
-      const { id, url } = await publish(user, { path })
+      const { id, url, managed: { problem } = {} } = await publish(user, { path })
+      if (problem) throw new Error(`${name}: ${problem.message} ${problem.log}`)
       const [ours, bare]: [number[], number[]] = [[], []]
       for (let round = 1; round <= effort.visits; round++) {
         say(`${name}, round ${round}`)
@@ -133,15 +145,7 @@ export const wakeCase: BenchCase = {
         )
         app.kill('SIGKILL')
         await app
-        ours.push(
-          await secondsUntil(async () => {
-            const page = await visit(user, url)
-            // The page that waits sends this request.
-            if (page.status !== 200)
-              (await open(new URL('/.atelier/wake', page.url), { cookie: page.cookie })).resume()
-            return page.status === 200
-          }),
-        )
+        ours.push(await secondsUntil(() => wake(user, url)))
       }
       figures.push(
         {
@@ -164,8 +168,20 @@ export const wakeCase: BenchCase = {
   },
 }
 
+/** Sends the requests of a browser and of the page that waits. Returns whether the app's page has come. */
+async function wake(user: ApiUser, path: string): Promise<boolean> {
+  const { url, cookie } = await visit(user, path)
+  await secondsUntil(async () =>
+    (await text(await open(new URL('/.atelier/wake', url), { cookie }))).includes('"isOver":true'),
+  )
+  return (await open(url, { ...NAVIGATION, cookie })).resume().statusCode === 200
+}
+
 async function secondsUntil(isDone: () => Promise<boolean>): Promise<number> {
   const began = performance.now()
-  while (!(await isDone())) await delay(POLL_MS)
+  while (!(await isDone())) {
+    if (performance.now() - began > MAX_START_MS) throw new Error('an app has not started')
+    await delay(POLL_MS)
+  }
   return (performance.now() - began) / 1000
 }
