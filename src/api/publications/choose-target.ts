@@ -19,11 +19,11 @@ export function chooseTarget(
   name: string | undefined,
   { defaultName, isSourceOf }: Source,
 ): { readonly name: string; readonly existing: Publication | undefined } {
-  const named = own.find((each) => each.name === (name ?? defaultName))
+  const named = own.find((publication) => publication.name === (name ?? defaultName))
   if (name !== undefined) return { name, existing: named }
   const same = own.filter(isSourceOf)
   if (same.length > 1) {
-    const names = same.map((each) => each.name).join(', ')
+    const names = same.map((publication) => publication.name).join(', ')
     throw new AtelierError(
       'PUBLICATION_EXISTS',
       `You have published this as ${names}. Give one of these names.`,

@@ -30,7 +30,7 @@ const copyPublication = {
   path: '/publications/{id}/copy',
   summary: 'Copy the files of a publication into a new folder of yours',
   description:
-    'Readers can copy a notebook that has its code. The owner, and a user to whom it is offered, can copy anything.',
+    'Readers can copy a notebook that has its code. The owner can copy anything, and so can a user who may take it over.',
   fromSessions: true,
   params: { id: z.string() },
   body: z

@@ -63,7 +63,7 @@ export const publicationResponse = z
     current: versionResponse
       .nullable()
       .describe('What readers get; null before the first version.'),
-    closed: textOrNull.describe('Why nobody can open it; null if its readers can.'),
+    closed: textOrNull.describe('Why it is closed; null if it is open.'),
     mayOpen: z.boolean().describe('True if you are its owner or a reader.'),
     offeredTo: textOrNull.describe('The user who may take it over. Null for other readers.'),
     offer: z

@@ -275,7 +275,7 @@ export function publicationRoutes(api: Api, deps: PublicationDeps): void {
     const { id } = await views.own(request, request.params.id)
     return {
       status: 200,
-      body: { items: (await store.versions(id)).map((each) => versionJson(each, true)) },
+      body: { items: (await store.versions(id)).map((version) => versionJson(version, true)) },
     }
   })
 

@@ -149,7 +149,7 @@ async function findTarget({ ownPublications }: PublishDeps, user: string, body: 
   return { ...target, conflict: undefined as string | undefined }
 }
 
-/** Lets a preview go on, so that its dialog can ask for a name. */
+/** Lets a preview continue, so that its dialog can ask for a name. */
 function asConflict(path: string) {
   return (error: unknown) => {
     if (!(error instanceof AtelierError && error.code === 'PUBLICATION_EXISTS')) throw error
@@ -217,7 +217,7 @@ async function toApp(
   if (framework === 'command' && command === null)
     throw new AtelierError('BAD_REQUEST', 'command: Name the command that starts the app.')
   const available = secrets.length === 0 ? [] : await deps.secrets.list(user)
-  const missing = secrets.find((name) => !available.some((each) => each.name === name))
+  const missing = secrets.find((name) => !available.some((secret) => secret.name === name))
   if (missing !== undefined)
     throw new AtelierError(
       'BAD_REQUEST',

@@ -68,7 +68,7 @@ export async function publish(
   options: PublishOptions,
 ): Promise<void> {
   const { name, code: showsCode, job, onlyResult, schedule } = options
-  if ([path, job, schedule].filter((each) => each !== undefined).length !== 1)
+  if ([path, job, schedule].filter((source) => source !== undefined).length !== 1)
     throw new CommandFailure(
       'USAGE',
       'Name one thing to publish: a file or folder, --job or --schedule.',

@@ -199,7 +199,7 @@ export const authTable = z
     openid_renew_seconds: lasting(
       300,
       60,
-      'How often Atelier asks the identity provider again about each user, with a refresh token. Users whom it certainly refuses lose access.',
+      'How often Atelier asks the identity provider again about each user, with a refresh token. A user loses access if the refusal is certain.',
     ),
     openid_doubt_seconds: lasting(
       3 * 86_400,

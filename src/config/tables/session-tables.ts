@@ -41,7 +41,7 @@ export const sessionsTable = z
     published_sleep_seconds: secondsOrNever(
       1800,
       60,
-      'A published app that nobody uses for this long stops until its next visit. 0 means never.',
+      'After this long without use, a published app stops until its next visit. 0 means never.',
     ),
     keep_at_most_seconds: secondsOrNever(
       604_800,
