@@ -33,6 +33,8 @@ interface ApiDeps {
   readonly signedIn: Middleware<SignedIn>
   /** Counts the requests of an authenticated user; throws TOO_MANY_REQUESTS. */
   readonly limited: Middleware<SignedIn>
+  /** Uploads count apart, so that many files leave the requests of the pages alone. */
+  readonly limitedUploads: Middleware<SignedIn>
   /** Records what an administrator does with this operation. */
   readonly audited: (operation: RequestShape) => Middleware<SignedIn>
   /** Throws TERMS_NOT_ACCEPTED unless the user has accepted the terms of use. */
@@ -128,7 +130,8 @@ export class Api {
   ): void {
     this.#operations.push({ ...operation, scope })
     const path = operation.path.replaceAll(/\{(\w+)\}/g, ':$1')
-    const { signedIn, limited, atHolder, atJobsNode, atFallbackNode } = this.#deps
+    const { signedIn, atHolder, atJobsNode, atFallbackNode } = this.#deps
+    const limited = operation.upload === undefined ? this.#deps.limited : this.#deps.limitedUploads
     const readBody = operation.readBody ?? this.#deps.readBody
     // Signing in and out needs neither database nor Launcher, and must take effect on the node that
     // gets the request.

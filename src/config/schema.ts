@@ -85,7 +85,7 @@ const tables = z.strictObject({
         3000,
         300,
         'requests',
-        'How many API requests a user may make.',
+        'How many API requests a user may make. Uploads are counted separately, with the same limit.',
       ),
       sign_ins_per_minute: perMinute(
         30,

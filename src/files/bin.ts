@@ -1,7 +1,7 @@
 import { constants } from 'node:fs'
-import { lstat, open, readdir, readFile, rename, stat, unlink } from 'node:fs/promises'
+import { lstat, readdir, readFile, stat } from 'node:fs/promises'
 import { posix } from 'node:path'
-import { asAtelierError, AtelierError, systemCode } from '../errors.ts'
+import { AtelierError, systemCode } from '../errors.ts'
 import { makeFolder } from '../system/files/make-folder.ts'
 import { TEAM_BIN } from '../teams/team.ts'
 import {
@@ -14,9 +14,11 @@ import {
   writePath,
 } from './path-text.ts'
 import { exists, moveTo, removeTree } from './changes.ts'
+import { disk } from './disk.ts'
+import { forEachPath, oncePerFolder } from './each-path.ts'
 import { describeEntry } from './folder-listing.ts'
 import { nameFilter } from './name-filter.ts'
-import { about, problemWith, type Verb } from './problems.ts'
+import { about, problemWith } from './problems.ts'
 import type { BinEntry, BinPage, BinQuery, Erasure, Moved, Paths, Removal } from './protocol.ts'
 import { makeFolderIn, share, type Shared, findSharedFolder, within } from './shared-folder.ts'
 
@@ -58,7 +60,17 @@ export class FileBin {
 
   /** Moves files, folders or links to the bin, or deletes them for good. */
   async remove({ paths, forGood }: Removal): Promise<readonly Moved[]> {
-    return forEachPath(paths, 'remove', (path) => (forGood ? this.#delete(path) : this.put(path)))
+    const [binOf, realOf] = [
+      oncePerFolder((folder) => this.#binOf(folder)),
+      oncePerFolder(realPath),
+    ]
+    return forEachPath(paths, 'remove', async (path) => {
+      // A link is removed, not its target, so only the folders above it are resolved.
+      const own = posix.join(await realOf(posix.dirname(path)), posix.basename(path))
+      return forGood
+        ? this.#delete(path, own, await realOf(this.#userHome))
+        : this.#put(path, own, binOf)
+    })
   }
 
   /** Returns the entries of a page. */
@@ -121,17 +133,32 @@ export class FileBin {
         throw new AtelierError('FILE_EXISTS', message)
       }
       if (await exists(path)) await about(path, 'remove', () => within(shared, path, removeTree))
-      await unlink(onDisk(info)).catch(() => undefined)
+      await disk.unlink(onDisk(info)).catch(() => undefined)
       return null
     })
   }
 
   /** Moves one entry to its bin, and returns its path there. `label` names it in the bin, instead of its own name. */
   async put(path: Bytes, label?: Bytes): Promise<Bytes> {
-    await about(path, 'access', () => lstat(onDisk(path)))
-    const folder = posix.dirname(path)
-    const bin = (await sharedBinOf(folder)) ?? (await this.#findBin(folder, { create: true }))
-    const own = bin.shared ? posix.join(await realPath(folder), posix.basename(path)) : path
+    const folder = await about(path, 'access', () => realPath(posix.dirname(path)))
+    return this.#put(
+      path,
+      posix.join(folder, posix.basename(path)),
+      (parent) => this.#binOf(parent),
+      label,
+    )
+  }
+
+  /** `real` is `path` without the links above it. */
+  async #put(
+    path: Bytes,
+    real: Bytes,
+    binOf: (folder: Bytes) => Promise<Bin>,
+    label?: Bytes,
+  ): Promise<Bytes> {
+    await about(path, 'access', () => disk.lstat(onDisk(path)))
+    const bin = await binOf(posix.dirname(path))
+    const own = bin.shared ? real : path
     if (contains(own, bin.path)) {
       const message = `${shownText(path)} contains the bin, so it cannot be removed.`
       throw new AtelierError('FILE_CLOSED', message)
@@ -148,26 +175,26 @@ export class FileBin {
     const target = posix.join(bin.path, 'files', name)
     try {
       await share(bin.shared, info)
-      await within(bin.shared, target, (at) => rename(onDisk(path), onDisk(at)))
+      await within(bin.shared, target, (at) => disk.rename(onDisk(path), onDisk(at)))
       return target
     } catch (error) {
-      await unlink(onDisk(info)).catch(() => undefined)
+      await disk.unlink(onDisk(info)).catch(() => undefined)
       if (systemCode(error) === 'EXDEV') throw binMissing(path)
       throw problemWith(path, 'remove', error)
     }
   }
 
-  async #delete(path: Bytes): Promise<null> {
-    await about(path, 'remove', async () => {
-      // A link is deleted, not its target, so only the folders above it are resolved.
-      const own = posix.join(await realPath(posix.dirname(path)), posix.basename(path))
-      if (contains(own, await realPath(this.#userHome))) {
-        const message = `${shownText(path)} contains your home directory, so it cannot be removed.`
-        throw new AtelierError('FILE_CLOSED', message)
-      }
-      await removeTree(path)
-    })
+  async #delete(path: Bytes, real: Bytes, home: Bytes): Promise<null> {
+    if (contains(real, home)) {
+      const message = `${shownText(path)} contains your home directory, so it cannot be removed.`
+      throw new AtelierError('FILE_CLOSED', message)
+    }
+    await removeTree(path)
     return null
+  }
+
+  async #binOf(folder: Bytes): Promise<Bin> {
+    return (await sharedBinOf(folder)) ?? this.#findBin(folder, { create: true })
   }
 
   /** Finds the bin for the entries of a folder. Throws BIN_MISSING if their file system can have none. */
@@ -213,7 +240,7 @@ async function takeBack(path: Bytes, target?: Bytes): Promise<Bytes> {
     await makeFolderIn(shared, posix.dirname(from))
     await within(shared, path, (entry) => within(shared, from, (to) => moveTo(entry, to)))
   })
-  await unlink(onDisk(info)).catch(() => undefined)
+  await disk.unlink(onDisk(info)).catch(() => undefined)
   return from
 }
 
@@ -251,17 +278,12 @@ async function reserve(
     const info = posix.join(bin, 'info', free + INFO)
     if (await exists(posix.join(bin, 'files', free))) continue
     try {
-      const { O_CREAT, O_EXCL, O_WRONLY } = constants
-      const file = await open(onDisk(info), O_CREAT | O_EXCL | O_WRONLY, 0o600)
-      try {
-        await file.writeFile(text).finally(() => file.close())
-      } catch (error) {
-        await unlink(onDisk(info)).catch(() => undefined)
-        throw error
-      }
+      await disk.create(onDisk(info), text, 0o600)
       return { name: free, info }
     } catch (error) {
-      if (systemCode(error) !== 'EEXIST') throw problemWith(bin, 'write to', error)
+      if (systemCode(error) === 'EEXIST') continue
+      await disk.unlink(onDisk(info)).catch(() => undefined)
+      throw problemWith(bin, 'write to', error)
     }
   }
 }
@@ -340,26 +362,4 @@ async function toBinEntry({ name, from, removedAt, ...entry }: EntryInfo): Promi
     posix.basename(entry.path),
   )
   return { name, path, kind, size, from: writePath(from), removedAt }
-}
-
-/** Runs an action for each path, and reports each problem instead of stopping at the first one. */
-export async function forEachPath(
-  paths: readonly string[],
-  verb: Verb,
-  action: (path: Bytes, addNote: (note: string | undefined) => void) => Promise<Bytes | null>,
-): Promise<readonly Moved[]> {
-  const all: Moved[] = []
-  for (const path of paths) {
-    try {
-      let note: string | undefined
-      const from = readPath(path)
-      const moved = await about(from, verb, () => action(from, (text) => (note = text)))
-      const newPath = moved === null ? null : writePath(moved)
-      all.push({ path, newPath, problem: null, code: null, ...(note !== undefined && { note }) })
-    } catch (error) {
-      const { code, message } = asAtelierError(error)
-      all.push({ path, newPath: null, problem: message, code })
-    }
-  }
-  return all
 }

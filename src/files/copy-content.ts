@@ -1,13 +1,13 @@
-import { constants, type Stats } from 'node:fs'
-import { copyFile, type FileHandle, open } from 'node:fs/promises'
+import type { Stats } from 'node:fs'
+import { type FileHandle, open } from 'node:fs/promises'
+import { disk } from './disk.ts'
 
 const BLOCK_BYTES = 4096
 const ZEROS = Buffer.alloc(256 * BLOCK_BYTES)
 
 /** Copies the content of a file into an empty one. Holes stay holes, which Node's own copy would fill. */
 export async function copyContent(from: string, to: string, found: Stats): Promise<void> {
-  if (found.blocks * 512 + BLOCK_BYTES > found.size)
-    return copyFile(from, to, constants.COPYFILE_FICLONE)
+  if (found.blocks * 512 + BLOCK_BYTES > found.size) return disk.copyFile(from, to, found.size)
   return copyBytes(from, to)
 }
 

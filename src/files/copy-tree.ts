@@ -1,24 +1,10 @@
 import { constants, type Stats } from 'node:fs'
-import {
-  access,
-  chmod,
-  chown,
-  link,
-  lstat,
-  lutimes,
-  mkdir,
-  open,
-  readdir,
-  readlink,
-  rmdir,
-  stat,
-  symlink,
-  unlink,
-} from 'node:fs/promises'
+import { open } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { AtelierError } from '../errors.ts'
 import { PIN, withPinned } from '../system/files/pinned.ts'
 import { copyBytes, copyContent } from './copy-content.ts'
+import { disk, SMALL_BYTES } from './disk.ts'
 import { modeWithoutAcl } from './mode-without-acl.ts'
 import { type Bytes, onDisk, shownText } from './path-text.ts'
 import { about } from './problems.ts'
@@ -57,7 +43,7 @@ export class TreeCopy {
     const [original, target] = [this.#deps.from + below, this.#deps.target + below]
     if (below === '') this.#draft = draft
     const copy = async (source: Bytes): Promise<void> => {
-      const found = await stat(source)
+      const found = await disk.stat(source)
       // A socket has no content, and its program creates it again.
       if (found.isSocket() && below !== '') return
       await this.#requireCopyable(original, found)
@@ -66,15 +52,15 @@ export class TreeCopy {
       if (!found.isDirectory()) {
         await about(target, 'create', async () => {
           if (found.isFile()) await this.#linkOrCopy(source, draft, { below, found, hasAcl })
-          else await symlink(await readlink(onDisk(from), 'buffer'), onDisk(draft))
+          else await disk.symlink(await disk.readlink(onDisk(from)), onDisk(draft))
         })
         return keepTimes(onDisk(draft), found)
       }
       const mode = this.#deps.enters ? this.#modeOf(found) | 0o700 : 0o700
-      await about(target, 'create', () => mkdir(onDisk(draft), mode))
+      await about(target, 'create', () => disk.mkdir(onDisk(draft), mode))
       await withPinned(onDisk(draft), PIN | constants.O_DIRECTORY, async (folder) => {
         await (this.#deps.enters ? this.#setMode(folder, found) : this.#keepGroup(folder, found))
-        for (const name of await readdir(source, 'latin1')) {
+        for (const name of await disk.readdir(source)) {
           await this.write(`${folder}/${name}`, `${source}/${name}`, `${below}/${name}`)
         }
       })
@@ -86,7 +72,7 @@ export class TreeCopy {
   async requireUnchanged(): Promise<void> {
     for (const [below, found] of this.#originals) {
       const path = this.#deps.from + below
-      const now = await lstat(onDisk(path)).catch(() => undefined)
+      const now = await disk.lstat(onDisk(path)).catch(() => undefined)
       if (now?.ctimeMs === found.ctimeMs && now.size === found.size) continue
       const message = `${shownText(path)} changed during the move. Try again when no program writes to it.`
       throw new AtelierError('FILE_CLOSED', message)
@@ -95,19 +81,19 @@ export class TreeCopy {
 
   /** Deletes the original, which is at `path` now. What programs have added or changed since the copy stays. */
   async removeOriginal(path: Bytes, below: Bytes = ''): Promise<void> {
-    const [now, copied] = [await lstat(onDisk(path)), this.#originals.get(below)]
+    const [now, copied] = [await disk.lstat(onDisk(path)), this.#originals.get(below)]
     if (!now.isDirectory()) {
       // Not by ctime, which changes when another name of the file is deleted.
       const isCopied = (['ino', 'size', 'mtimeMs'] as const).every(
         (key) => now[key] === copied?.[key],
       )
-      if (isCopied || now.isSocket()) await unlink(onDisk(path))
+      if (isCopied || now.isSocket()) await disk.unlink(onDisk(path))
     } else if (copied !== undefined) {
       await withPinned(onDisk(path), PIN | constants.O_DIRECTORY, async (folder) => {
-        for (const name of await readdir(folder, 'latin1'))
+        for (const name of await disk.readdir(folder))
           await this.removeOriginal(`${folder}/${name}`, `${below}/${name}`).catch(() => undefined)
       })
-      await rmdir(onDisk(path))
+      await disk.rmdir(onDisk(path))
     }
   }
 
@@ -127,10 +113,12 @@ export class TreeCopy {
       throw new AtelierError('FILE_CLOSED', message)
     }
     if (!found.isSymbolicLink())
-      await about(from, 'read', () => access(onDisk(from), constants.R_OK))
+      await about(from, 'read', () => disk.access(onDisk(from), constants.R_OK))
     if (!this.#deps.isMove) return
     const parent = posix.dirname(from)
-    await about(parent, 'change', () => access(onDisk(parent), constants.W_OK | constants.X_OK))
+    await about(parent, 'change', () =>
+      disk.access(onDisk(parent), constants.W_OK | constants.X_OK),
+    )
     if (found.isDirectory() && found.dev !== (this.#originals.get('') ?? found).dev) {
       const message = `Another file system is mounted at ${shownText(from)}, so it cannot be moved.`
       throw new AtelierError('FILE_CLOSED', message)
@@ -149,9 +137,10 @@ export class TreeCopy {
    * group's rights in `found` to those of all other users.
    */
   async #keepGroup(copy: string, found: Stats): Promise<void> {
-    if ((await stat(copy)).gid === found.gid) return
-    if (!this.#deps.leaves) await chown(copy, -1, found.gid).catch(() => undefined)
-    if ((await stat(copy)).gid !== found.gid) found.mode &= ~0o070 | ((found.mode & 0o007) << 3)
+    if ((await disk.stat(copy)).gid === found.gid) return
+    if (!this.#deps.leaves) await disk.chown(copy, -1, found.gid).catch(() => undefined)
+    if ((await disk.stat(copy)).gid !== found.gid)
+      found.mode &= ~0o070 | ((found.mode & 0o007) << 3)
   }
 
   async #linkOrCopy(source: Bytes, to: Bytes, original: Original & { readonly below: Bytes }) {
@@ -161,32 +150,34 @@ export class TreeCopy {
     // A file system without hard links gets a copy for each name.
     if (
       first &&
-      (await link(onDisk(first.path), onDisk(to)).then(
+      (await disk.link(onDisk(first.path), onDisk(to)).then(
         () => true,
         () => false,
       ))
     ) {
       // A colleague may have redirected the path of the first copy.
-      if ((await lstat(onDisk(to))).ino === first.ino) return
-      await unlink(onDisk(to))
+      if ((await disk.lstat(onDisk(to))).ino === first.ino) return
+      await disk.unlink(onDisk(to))
     }
     await this.#copyFile(source, to, original)
     if (found.nlink > 1)
-      this.#linked.set(key, { path: this.#draft + below, ino: (await lstat(onDisk(to))).ino })
+      this.#linked.set(key, { path: this.#draft + below, ino: (await disk.lstat(onDisk(to))).ino })
   }
 
   async #copyFile(source: Bytes, to: Bytes, { found, hasAcl }: Original): Promise<void> {
     const { O_CREAT, O_EXCL } = constants
     await withPinned(onDisk(to), O_CREAT | O_EXCL, async (copy) => {
-      const inherited = (this.#deps.enters ?? this.#deps.leaves) && (await stat(copy)).gid
+      const inherited = (this.#deps.enters ?? this.#deps.leaves) && (await disk.stat(copy)).gid
       // Node's own copy would have the original's mode while it is written.
-      await (hasAcl ? copyBytes(source, copy) : copyContent(source, copy, found))
+      await (hasAcl && found.size > SMALL_BYTES
+        ? copyBytes(source, copy)
+        : copyContent(source, copy, found))
       // Node also copies the group.
-      if (inherited !== undefined) await chown(copy, -1, inherited).catch(() => undefined)
+      if (inherited !== undefined) await disk.chown(copy, -1, inherited).catch(() => undefined)
       if (!this.#deps.enters) await this.#keepGroup(copy, found)
       // The copy has another owner, whose rights a setuid program would get.
-      if (((await stat(copy)).mode & 0o7777) !== this.#modeOf(found))
-        await chmod(copy, this.#modeOf(found)).catch((error: unknown) => {
+      if (((await disk.stat(copy)).mode & 0o7777) !== this.#modeOf(found))
+        await disk.chmod(copy, this.#modeOf(found)).catch((error: unknown) => {
           // A file system without permissions is good enough for a plain copy.
           if ((found.mode & 0o7777) !== this.#modeOf(found)) throw error
         })
@@ -201,13 +192,14 @@ export class TreeCopy {
   }
 
   async #setMode(folder: Buffer | string, found: Stats): Promise<void> {
-    await stat(folder)
-      .then(({ mode }) => chmod(folder, this.#modeOf(found) | (mode & SET_GROUP)))
+    await disk
+      .stat(folder)
+      .then(({ mode }) => disk.chmod(folder, this.#modeOf(found) | (mode & SET_GROUP)))
       .catch(() => undefined)
   }
 }
 
 async function keepTimes(path: Buffer, { atimeMs, mtimeMs }: Stats): Promise<void> {
   // Node rounds a date to milliseconds, and takes a negative number for the present, but not a negative text.
-  await lutimes(path, String(atimeMs / 1000), String(mtimeMs / 1000)).catch(() => undefined)
+  await disk.lutimes(path, String(atimeMs / 1000), String(mtimeMs / 1000)).catch(() => undefined)
 }

@@ -1,22 +1,29 @@
 import { constants } from 'node:fs'
-import { access, lstat, stat } from 'node:fs/promises'
+import { access, stat } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { AtelierError } from '../errors.ts'
 import { exists } from './changes.ts'
+import { disk } from './disk.ts'
 import { removeAbandoned } from './drafts.ts'
 import { type Bytes, contains, onDisk, realPath, shownText } from './path-text.ts'
 import { about } from './problems.ts'
 import type { Relocation } from './protocol.ts'
-import { type Crossing, type Shared, findSharedFolder } from './shared-folder.ts'
+import { type Shared, findSharedFolder } from './shared-folder.ts'
 
 const NAME_BYTES = 255
 const EXTENSION = /(?<=.)(?:\.tar)?\.\w{1,10}$/
 
 /** A folder as the user has named it, and without links. */
-interface Folder {
+export interface Folder {
   readonly path: Bytes
   readonly real: Bytes
+  readonly device: number
   readonly shared: Shared | undefined
+}
+
+export async function examineFolder(path: Bytes): Promise<Folder> {
+  const { dev: device } = await stat(onDisk(path))
+  return { path, real: await realPath(path), device, shared: await findSharedFolder(path) }
 }
 
 /** Checks the folder that a move or copy goes to, and removes abandoned drafts there. */
@@ -26,26 +33,14 @@ export async function destination(path: Bytes): Promise<Folder> {
   }
   await about(path, 'write to', () => access(onDisk(path), constants.W_OK | constants.X_OK))
   await removeAbandoned(path)
-  return {
-    path,
-    real: await about(path, 'access', () => realPath(path)),
-    shared: await findSharedFolder(path),
-  }
+  return about(path, 'access', () => examineFolder(path))
 }
 
-export async function crossingOf(own: Bytes, folder: Folder): Promise<Crossing> {
-  return { leaves: await findSharedFolder(posix.dirname(own)), enters: folder.shared }
-}
-
-/** Resolves the links above an entry. Throws BAD_REQUEST if the entry contains the folder. */
-export async function locate(
-  from: Bytes,
-  folder: Folder,
-): Promise<{ own: Bytes; isThere: boolean }> {
-  await about(from, 'access', () => lstat(onDisk(from)))
-  const parent = await about(from, 'access', () => realPath(posix.dirname(from)))
-  const own = posix.join(parent, posix.basename(from))
-  if (!contains(own, folder.real)) return { own, isThere: parent === folder.real }
+/** Returns the path of an entry without the links above it. Throws BAD_REQUEST if the entry contains the folder. */
+export async function locate(from: Bytes, parent: Folder, folder: Folder): Promise<Bytes> {
+  await about(from, 'access', () => disk.lstat(onDisk(from)))
+  const own = posix.join(parent.real, posix.basename(from))
+  if (!contains(own, folder.real)) return own
   const message = `${shownText(from)} cannot go into itself. Choose a folder outside of it.`
   throw new AtelierError('BAD_REQUEST', message)
 }
@@ -67,7 +62,7 @@ export async function targetOf(
     const message = `${shownText(target)} cannot be replaced by something that it contains.`
     throw new AtelierError('BAD_REQUEST', message)
   }
-  const isFolder = (await about(own, 'access', () => lstat(onDisk(own)))).isDirectory()
+  const isFolder = (await about(own, 'access', () => disk.lstat(onDisk(own)))).isDirectory()
   return freePath(folder.path, name, isFolder)
 }
 

@@ -19,6 +19,7 @@ import type {
   Removal,
   Script,
   SessionRemoval,
+  SmallUploads,
   UploadPart,
   UploadLocation,
 } from './protocol.ts'
@@ -26,6 +27,7 @@ import { packPublication } from './publishing/pack-publication.ts'
 import { Relocations } from './relocation.ts'
 import { SavedSessions } from './saved-sessions.ts'
 import { runScript } from './scripts.ts'
+import { receiveFiles } from './small-uploads.ts'
 import { Uploads } from './uploads.ts'
 import { VersionStore } from './versions/store.ts'
 import { Versions } from './versions/versions.ts'
@@ -72,13 +74,16 @@ export function fileServer(deps: FileServerDeps): Server {
     'create-folder': json(createFolder),
     rename: json(async (ask: { readonly path: string; readonly name: string }) => {
       const renamed = await renameFile(ask)
-      await store.follow(readPath(ask.path), readPath(renamed.path))
+      await store.follow([[readPath(ask.path), readPath(renamed.path)]])
       return renamed
     }),
     move: json(async (ask: Relocation) => {
       const results = await relocations.move(ask)
-      for (const { path, newPath } of results)
-        if (newPath !== null) await store.follow(readPath(path), readPath(newPath))
+      await store.follow(
+        results.flatMap(({ path, newPath }) =>
+          newPath === null ? [] : [[readPath(path), readPath(newPath)] as const],
+        ),
+      )
       return results
     }),
     copy: json((ask: Relocation) => relocations.copy(ask)),
@@ -102,6 +107,8 @@ export function fileServer(deps: FileServerDeps): Server {
     'cancel-upload': json((ask: UploadLocation) => uploads.cancel(ask)),
     upload: async (request, response, ask: UploadPart) =>
       send(response, await uploads.receive(ask, request)),
+    'upload-files': async (request, response, ask: SmallUploads) =>
+      send(response, await receiveFiles(ask, request, bin)),
     read: async (_request, response, ask: ContentQuery) => {
       const { status, headers, body, length } = await openContent(ask)
       response.writeHead(status, headers)

@@ -1,12 +1,15 @@
-import { constants, type Stats } from 'node:fs'
-import { type FileHandle, lstat, open, opendir, readlink, stat } from 'node:fs/promises'
+import { closeSync, constants, openSync, readSync, type Stats } from 'node:fs'
+import { type FileHandle, open, opendir, stat } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { AtelierError } from '../errors.ts'
 import { type Bytes, onDisk, readPath, shownText } from './path-text.ts'
 import { about, problemWith } from './problems.ts'
 import { COPYING, PARTIAL } from './drafts.ts'
+import { disk, SMALL_BYTES } from './disk.ts'
 import { zip, type ZipEntry } from './zip.ts'
 
+/** A pipe may have replaced the file. */
+const WITHOUT_WAITING = constants.O_RDONLY | constants.O_NONBLOCK
 const CHUNK_BYTES = 256 * 1024
 /** The file in the archive that lists what could not be read. */
 const MISSING_NAME = 'NOT INCLUDED.txt'
@@ -40,7 +43,7 @@ async function* wholeFolder(folder: Bytes, name: Bytes): AsyncGenerator<ZipEntry
     mode: constants.S_IFREG | 0o644,
     modifiedAt: new Date(),
     size: text.length,
-    content: only(text),
+    content: text,
   }
 }
 
@@ -50,57 +53,53 @@ async function* below(path: Bytes, name: Bytes, missing: string[]): AsyncGenerat
   }
   try {
     const found = await stat(onDisk(path))
-    yield entry(`${name}/`, found, 0, only())
-    // `readdir` would hold all names of a large folder in memory.
-    for await (const { name: part } of await opendir(onDisk(path), { encoding: 'latin1' })) {
+    yield entry(`${name}/`, found, Buffer.alloc(0))
+    for (const part of await disk.readdir(onDisk(path))) {
       if (part.startsWith(PARTIAL) || part.startsWith(COPYING)) continue
-      const [at, inside] = [posix.join(path, part), `${name}/${part}`]
-      const own = await lstat(onDisk(at)).catch((error: unknown) => note(at, error))
-      if (!own) continue
-      if (own.isDirectory()) yield* below(at, inside, missing)
-      else yield* single(at, inside, own, note)
+      const [at, inside] = [`${path === '/' ? '' : path}/${part}`, `${name}/${part}`]
+      try {
+        const own = await disk.lstat(onDisk(at))
+        const target = own.isSymbolicLink() ? await stat(onDisk(at)).catch(() => undefined) : own
+        if (own.isDirectory()) yield* below(at, inside, missing)
+        else if (!target?.isFile()) {
+          // Sockets, pipes and devices have no content.
+          if (own.isSymbolicLink()) yield entry(inside, own, await disk.readlink(onDisk(at)))
+        } else if (target.size <= SMALL_BYTES)
+          yield entry(inside, target, readSmall(at, target.size))
+        else {
+          await using file = await open(onDisk(at), WITHOUT_WAITING)
+          const { size } = await file.stat()
+          yield { ...entry(inside, target, Buffer.alloc(0)), size, content: contentOf(file, size) }
+        }
+      } catch (error) {
+        note(at, error)
+      }
     }
   } catch (error) {
     note(path, error)
   }
 }
 
-/** Returns the entry for a file or link; nothing for sockets, pipes and devices. */
-async function* single(
-  path: Bytes,
-  name: Bytes,
-  own: Stats,
-  note: (path: Bytes, error: unknown) => void,
-): AsyncGenerator<ZipEntry> {
-  const target = own.isSymbolicLink() ? await stat(onDisk(path)).catch(() => undefined) : own
-  if (target?.isFile() !== true) {
-    if (!own.isSymbolicLink()) return
-    const leadsTo = await readlink(onDisk(path), { encoding: 'buffer' })
-    yield entry(name, own, leadsTo.length, only(leadsTo))
-    return
-  }
-  let file: FileHandle
-  try {
-    file = await open(onDisk(path), constants.O_RDONLY | constants.O_NONBLOCK)
-  } catch (error) {
-    note(path, error)
-    return
-  }
-  try {
-    const { size } = await file.stat()
-    yield entry(name, target, size, contentOf(file, size))
-  } finally {
-    await file.close()
-  }
-}
-
 function entry(
   name: Bytes,
   { mode, mtime }: Pick<Stats, 'mode' | 'mtime'>,
-  size: number,
-  content: AsyncIterable<Buffer>,
+  content: Buffer,
 ): ZipEntry {
-  return { name: onDisk(name), mode, modifiedAt: mtime, size, content }
+  return { name: onDisk(name), mode, modifiedAt: mtime, size: content.length, content }
+}
+
+/** Like `contentOf`, in one piece. */
+function readSmall(path: Bytes, size: number): Buffer {
+  const descriptor = openSync(onDisk(path), WITHOUT_WAITING)
+  try {
+    const buffer = Buffer.allocUnsafe(size)
+    for (let at = 0, count = 1; ; at += count) {
+      count = at < size ? readSync(descriptor, buffer, at, size - at, at) : 0
+      if (count === 0) return buffer.subarray(0, at)
+    }
+  } finally {
+    closeSync(descriptor)
+  }
 }
 
 /** Reads a file up to its size at the start, because it may be growing. */
@@ -112,8 +111,4 @@ async function* contentOf(file: FileHandle, size: number): AsyncGenerator<Buffer
     at += bytesRead
     yield buffer.subarray(0, bytesRead)
   }
-}
-
-async function* only(...chunks: readonly Buffer[]): AsyncGenerator<Buffer> {
-  yield* chunks
 }

@@ -64,6 +64,14 @@ export interface UploadPart extends UploadLocation {
   readonly modifiedAt?: number | undefined
 }
 
+/** Small files that arrive together in a pack, whose head lists them as `SmallFile`. */
+export type SmallUploads = Pick<UploadPart, 'folder' | 'replace'>
+
+export type SmallFile = Pick<UploadPart, 'name' | 'size' | 'modifiedAt'>
+
+/** The most that one pack of small files may have. */
+export const SMALL_UPLOADS = { files: 1000, bytes: 16 * 1024 * 1024 } as const
+
 /** The result for one of several paths: its new path, or the problem. */
 export interface Moved {
   readonly path: string

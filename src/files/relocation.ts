@@ -1,12 +1,20 @@
-import { rename, stat } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { AtelierError } from '../errors.ts'
 import { programWorkingIn, writtenFiles } from '../system/linux/written-files.ts'
-import { forEachPath, type FileBin } from './bin.ts'
+import type { FileBin } from './bin.ts'
 import { exists, moveTo, OtherFileSystem, renameTo } from './changes.ts'
 import { TreeCopy } from './copy-tree.ts'
-import { crossingOf, destination, freePath, locate, targetOf } from './destination.ts'
+import {
+  destination,
+  examineFolder,
+  type Folder,
+  freePath,
+  locate,
+  targetOf,
+} from './destination.ts'
+import { disk } from './disk.ts'
 import { discard, draftIn } from './drafts.ts'
+import { forEachPath, oncePerFolder } from './each-path.ts'
 import { MovedAccess } from './moved-access.ts'
 import { type Bytes, contains, onDisk, readPath, realPath, shownText } from './path-text.ts'
 import { about } from './problems.ts'
@@ -25,6 +33,7 @@ interface Route extends Crossing, Pick<Relocation, 'ifExists'> {
   readonly from: Bytes
   readonly own: Bytes
   readonly target: Bytes
+  readonly staysOnDevice: boolean
 }
 
 /** Moves and copies files and folders. Each of them arrives completely, or nothing changes. */
@@ -37,12 +46,14 @@ export class Relocations {
 
   /** Moves files, folders or links into a folder, also on another file system. */
   async move({ paths, ifExists, ...ask }: Relocation): Promise<readonly Moved[]> {
-    const folder = await destination(readPath(ask.folder))
+    const [folder, home] = [await destination(readPath(ask.folder)), await this.#realHome()]
+    const parentOf = oncePerFolder(examineFolder)
     return forEachPath(paths, 'move', async (from, addNote) => {
-      const { own, isThere } = await locate(from, folder)
-      if (isThere) return from
+      const parent = await parentOf(posix.dirname(from))
+      const own = await locate(from, parent, folder)
+      if (parent.real === folder.real) return from
       const target = await targetOf(own, folder, ifExists)
-      addNote(await this.#move({ from, own, target, ifExists, ...(await crossingOf(own, folder)) }))
+      addNote(await this.#move({ from, own, target, ifExists, ...between(parent, folder) }, home))
       return target
     })
   }
@@ -50,30 +61,44 @@ export class Relocations {
   /** Moves one entry to a free path, and returns what the user should know about it. */
   async moveToPath(from: Bytes, target: Bytes): Promise<string | undefined> {
     const folder = await destination(posix.dirname(target))
-    const { own } = await locate(from, folder)
+    const parent = await examineFolder(posix.dirname(from))
+    const own = await locate(from, parent, folder)
     if (await exists(target))
       throw new AtelierError('FILE_EXISTS', `${shownText(target)} already exists.`)
-    return this.#move({ from, own, target, ifExists: 'refuse', ...(await crossingOf(own, folder)) })
+    return this.#move(
+      { from, own, target, ifExists: 'refuse', ...between(parent, folder) },
+      await this.#realHome(),
+    )
   }
 
   /** Copies files, folders or links into a folder. A copy beside its original gets a number. */
   async copy({ paths, ifExists, ...ask }: Relocation): Promise<readonly Moved[]> {
     const folder = await destination(readPath(ask.folder))
+    const parentOf = oncePerFolder(examineFolder)
     return forEachPath(paths, 'copy', async (from) => {
-      const { own, isThere } = await locate(from, folder)
-      const target = await targetOf(own, folder, isThere ? 'keepBoth' : ifExists)
-      await this.#copy({ from, own, target, ifExists, ...(await crossingOf(own, folder)) })
+      const parent = await parentOf(posix.dirname(from))
+      const own = await locate(from, parent, folder)
+      const target = await targetOf(
+        own,
+        folder,
+        parent.real === folder.real ? 'keepBoth' : ifExists,
+      )
+      await this.#copy({ from, own, target, ifExists, ...between(parent, folder) })
       return target
     })
   }
 
-  async #move(route: Route): Promise<string | undefined> {
+  #realHome(): Promise<Bytes> {
+    return about(this.#deps.home, 'access', () => realPath(this.#deps.home))
+  }
+
+  async #move(route: Route, home: Bytes): Promise<string | undefined> {
     const { from, own, target, leaves, enters } = route
-    if (contains(own, await about(this.#deps.home, 'access', () => realPath(this.#deps.home)))) {
+    if (contains(own, home)) {
       const message = `${shownText(from)} contains your home directory, so it cannot be moved.`
       throw new AtelierError('FILE_CLOSED', message)
     }
-    if ((await deviceOf(from)) !== (await deviceOf(target))) return this.#moveByCopy(route)
+    if (!route.staysOnDevice) return this.#moveByCopy(route)
     const moved = leaves?.top === enters?.top ? undefined : await MovedAccess.of(route)
     if (moved && !(await moved.canWithdraw(own))) return this.#moveByCopy(route)
     try {
@@ -97,7 +122,7 @@ export class Relocations {
     }
     const leaving = draftIn(posix.dirname(from))
     const copy = await this.#copy(route, () =>
-      about(from, 'move', () => rename(onDisk(from), onDisk(leaving))),
+      about(from, 'move', () => disk.rename(onDisk(from), onDisk(leaving))),
     )
     await copy.removeOriginal(leaving).catch(() => undefined)
     if (!(await exists(leaving))) return undefined
@@ -160,6 +185,10 @@ function unchangedNote(target: Bytes, left: readonly Bytes[]): string | undefine
   return `These keep their old permissions: ${paths.join(', ')}${more}. They have hard links elsewhere, belong to another user, or the disk is full.`
 }
 
-async function deviceOf(entry: Bytes): Promise<number> {
-  return (await about(entry, 'access', () => stat(onDisk(posix.dirname(entry))))).dev
+function between(parent: Folder, folder: Folder): Crossing & Pick<Route, 'staysOnDevice'> {
+  return {
+    leaves: parent.shared,
+    enters: folder.shared,
+    staysOnDevice: parent.device === folder.device,
+  }
 }

@@ -1,11 +1,12 @@
 import { constants, type Stats } from 'node:fs'
-import { chmod, lstat, mkdir, readlink, stat } from 'node:fs/promises'
+import { lstat, mkdir, stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { posix } from 'node:path'
 import { AtelierError, ignoring } from '../errors.ts'
 import { makeFolder } from '../system/files/make-folder.ts'
 import { PIN, withPinned } from '../system/files/pinned.ts'
 import { TEAMS_MARKER } from '../teams/team.ts'
+import { disk } from './disk.ts'
 import { type Bytes, contains, onDisk, realPath, shownText } from './path-text.ts'
 
 /** New files in a folder with this bit get the folder's group. Folders inherit it. */
@@ -74,9 +75,9 @@ export function modeAfter(
 export async function share(shared: Shared | undefined, path: Bytes): Promise<void> {
   if (shared === undefined) return
   await withPinned(onDisk(path), PIN, async (pinned) => {
-    const found = await stat(pinned)
+    const found = await disk.stat(pinned)
     // Some NFS servers drop the ACL at each change of the mode.
-    if ((found.mode & 0o020) === 0) await chmod(pinned, sharedMode(shared, found))
+    if ((found.mode & 0o020) === 0) await disk.chmod(pinned, sharedMode(shared, found))
   }).catch(() => undefined)
 }
 
@@ -103,7 +104,7 @@ export async function within<T>(
   if (shared === undefined) return use(path)
   const folder = posix.dirname(path)
   return withPinned(onDisk(folder), constants.O_DIRECTORY, async (pinned) => {
-    if (!contains(shared.top, await readlink(pinned, 'latin1'))) {
+    if (!contains(shared.top, (await disk.readlink(pinned)).toString('latin1'))) {
       const message = `${shownText(path)} is outside of the shared folder ${shownText(shared.top)}.`
       throw new AtelierError('FILE_CLOSED', message)
     }

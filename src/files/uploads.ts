@@ -1,26 +1,17 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { constants } from 'node:fs'
-import {
-  type FileHandle,
-  lstat,
-  open,
-  realpath,
-  rename,
-  stat,
-  statfs,
-  unlink,
-} from 'node:fs/promises'
+import { type FileHandle, lstat, open, realpath, statfs, unlink } from 'node:fs/promises'
 import { posix } from 'node:path'
 import type { Readable } from 'node:stream'
 import { AtelierError } from '../errors.ts'
 import { type Bytes, onDisk, readName, readPath, shownText, writePath } from './path-text.ts'
 import type { FileBin } from './bin.ts'
-import { moveTo } from './changes.ts'
 import { PARTIAL, removeAbandoned } from './drafts.ts'
 import { about, problemWith } from './problems.ts'
 import type { UploadPart, UploadLocation } from './protocol.ts'
 import { makeFolderIn, share, findSharedFolder } from './shared-folder.ts'
+import { finishUpload, requireAvailable } from './upload-target.ts'
 
 /**
  * The data reaches the disk before the file grows past a multiple of this, in bytes. So everything before the last
@@ -92,7 +83,7 @@ export class Uploads {
     { partial, target, body }: { partial: Bytes; target: Bytes; body: Readable },
   ): Promise<UploadState> {
     const { offset, size, replace } = part
-    if (replace === false) await requireFree(target)
+    await requireAvailable(target, replace)
     const folder = posix.dirname(partial)
     const shared = await findSharedFolder(folder)
     if (offset === 0) {
@@ -136,7 +127,7 @@ export class Uploads {
       await file.close()
     }
     await share(shared, partial)
-    await finish({ partial, target, replace }, this.#bin)
+    await finishUpload({ partial, target, replace }, this.#bin)
     this.#written.delete(partial)
     return { offset: size, path: writePath(target) }
   }
@@ -181,13 +172,6 @@ async function placesOf({
   const real = await realpath(onDisk(wanted), { encoding: 'buffer' }).catch(() => undefined)
   const target = real?.toString('latin1') ?? wanted
   return { target, partial: posix.join(posix.dirname(target), PARTIAL + id) }
-}
-
-async function requireFree(target: Bytes): Promise<void> {
-  const found = await lstat(onDisk(target)).catch(() => undefined)
-  if (found !== undefined) {
-    throw new AtelierError('FILE_EXISTS', `${shownText(target)} already exists.`)
-  }
 }
 
 /** Reserves the space of a file. Throws DISK_FULL if the disk or the quota of the user does not have it. */
@@ -254,20 +238,4 @@ async function write(
     }
   }
   return end === size
-}
-
-async function finish(
-  { partial, target, replace }: { partial: Bytes; target: Bytes; replace: UploadPart['replace'] },
-  bin: Pick<FileBin, 'replacing'>,
-): Promise<void> {
-  if (replace === false) return moveTo(partial, target)
-  await about(target, 'replace', async () => {
-    const old = await stat(onDisk(target)).catch(() => undefined)
-    if (old?.isFile() === true) {
-      const file = await open(onDisk(partial), constants.O_WRONLY | constants.O_NOFOLLOW)
-      await file.chmod(old.mode & 0o777).finally(() => file.close())
-    }
-    const put = () => rename(onDisk(partial), onDisk(target))
-    await (replace === 'bin' && old?.isFile() === true ? bin.replacing(target, put) : put())
-  })
 }

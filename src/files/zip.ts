@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import { pipeline, Readable } from 'node:stream'
-import { crc32, createDeflateRaw } from 'node:zlib'
+import { crc32, createDeflateRaw, deflateRawSync } from 'node:zlib'
 
 /** A file, folder or link in an archive. The name of a folder ends with a slash. */
 export interface ZipEntry {
@@ -10,7 +10,7 @@ export interface ZipEntry {
   readonly modifiedAt: Date
   /** The largest possible size of the content, in bytes. */
   readonly size: number
-  readonly content: AsyncIterable<Buffer>
+  readonly content: Buffer | AsyncIterable<Buffer>
 }
 
 /** An entry as the directory at the end of the archive lists it. */
@@ -26,6 +26,10 @@ interface Listed {
 const MAX_UINT32 = 0xff_ff_ff_ff
 /** Deflate makes data that it cannot compress slightly larger. */
 const LARGE = MAX_UINT32 - 16 * 1024 * 1024
+/** Speed matters more than size, because most networks are fast. */
+const LEVEL = 1
+/** Each write costs the file server and the node as much as several small files. */
+const PIECE_BYTES = 64 * 1024
 const LATER = 0x0008
 const UTF8 = 0x0800
 const DEFLATED = 8
@@ -39,39 +43,60 @@ const MADE_BY = (3 << 8) | VERSION
  */
 export async function* zip(entries: AsyncIterable<ZipEntry>): AsyncGenerator<Buffer> {
   const listed: Buffer[] = []
-  let at = 0
-  for await (const entry of entries) {
-    const start = at
-    const head = localHead(entry)
-    at += head.length
-    yield head
-    let [sum, size, packed] = [0, 0, 0]
-    const source = Readable.from(
-      (async function* () {
-        for await (const chunk of entry.content) {
-          sum = crc32(chunk, sum)
-          size += chunk.length
-          yield chunk
-        }
-      })(),
-    )
-    // The loop gets the errors of both streams. Speed matters more than size, because most networks are fast.
-    for await (const chunk of pipeline(source, createDeflateRaw({ level: 1 }), () => undefined)) {
-      packed += (chunk as Buffer).length
-      yield chunk as Buffer
-    }
-    const tail = dataDescriptor({ sum, packed, size, isLarge: entry.size > LARGE })
-    at += packed + tail.length
-    yield tail
-    listed.push(directoryRecord({ entry, sum, packed, size, start }))
+  const pending: Buffer[] = []
+  let [at, sent] = [0, 0]
+  const add = (bytes: Buffer): boolean => {
+    pending.push(bytes)
+    at += bytes.length
+    return at - sent >= PIECE_BYTES
   }
-  const length = listed.reduce((total, record) => total + record.length, 0)
-  yield* listed
-  yield directoryEnd({ count: listed.length, length, start: at })
+  const piece = (): Buffer => {
+    sent = at
+    return Buffer.concat(pending.splice(0))
+  }
+  for await (const entry of entries) {
+    const [{ content }, start] = [entry, at]
+    add(localHead(entry))
+    const contentAt = at
+    let [sum, size] = [0, 0]
+    const count = (chunk: Buffer): Buffer => {
+      sum = crc32(chunk, sum)
+      size += chunk.length
+      return chunk
+    }
+    if (Buffer.isBuffer(content)) add(deflateWhole(count(content)))
+    else {
+      // The loop gets the errors of both streams.
+      const deflated = pipeline(
+        Readable.from(content).map(count),
+        createDeflateRaw({ level: LEVEL }),
+        () => undefined,
+      )
+      for await (const chunk of deflated) if (add(chunk as Buffer)) yield piece()
+    }
+    const packed = at - contentAt
+    listed.push(directoryRecord({ entry, sum, packed, size, start }))
+    if (add(dataDescriptor({ sum, packed, size, isLarge: entry.size > LARGE }))) yield piece()
+  }
+  const start = at
+  for (const record of listed) if (add(record)) yield piece()
+  add(directoryEnd({ count: listed.length, length: at - start, start }))
+  yield piece()
+}
+
+function deflateWhole(content: Buffer): Buffer {
+  // By default, zlib would clear 256 KiB for each file.
+  const windowBits = Math.min(Math.max(Math.ceil(Math.log2(content.length + 1)), 9), 15)
+  return deflateRawSync(content, {
+    level: LEVEL,
+    windowBits,
+    memLevel: windowBits - 7,
+    chunkSize: content.length + 256,
+  })
 }
 
 function fields(...values: readonly (readonly [value: number, bytes: 2 | 4 | 8])[]): Buffer {
-  const all = Buffer.alloc(values.reduce((total, [, bytes]) => total + bytes, 0))
+  const all = Buffer.allocUnsafe(values.reduce((total, [, bytes]) => total + bytes, 0))
   let at = 0
   for (const [value, bytes] of values) {
     if (bytes === 8) all.writeBigUInt64LE(BigInt(value), at)

@@ -70,6 +70,9 @@ function emptyApi(
   return new Api({
     signedIn: withRoles({ roles }, auditedTokens({ audit, clientOf }, identify)),
     limited: new RateLimit({ perMinute: () => live.config.api.requests_per_minute }).ofUser(),
+    limitedUploads: new RateLimit({
+      perMinute: () => live.config.api.requests_per_minute,
+    }).ofUser(),
     atFallbackNode: atFallbackNode({ fallbackNode, apiForwarder, signIns, isFromPeer }),
     readBody: bodyParser({ enableTypes: ['json'], jsonLimit: '100kb', onError: unreadableBody }),
     atHolder: atHolder({ sessions, apiForwarder }),

@@ -49,7 +49,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
         .replace('{index}', '1')
         .replace('{port}', '8050')}${query}`,
       headers: { ...signedIn, 'content-type': 'application/json', ...headers },
-      body: body === undefined ? undefined : JSON.stringify(body),
+      body: typeof body === 'object' ? JSON.stringify(body) : body,
     }
     const answer = await send(address, request, enough)
     t.strictSame(contract.problems(located, answer), [], `${operationId}: ${answer.status}`)
@@ -152,6 +152,10 @@ t.test('the API matches its OpenAPI document', async (t) => {
     t.match((await call('uploadFile', part)).text, `${folder}/a.txt`)
     t.equal((await call('uploadFile', part)).status, 409)
     await call('cancelUpload', upload)
+    const pack = { query: `?folder=${folder}`, body: '{"files":[{"name":"small","size":1}]}\nx' }
+    t.match((await call('uploadFiles', pack)).text, `${folder}/small`)
+    for (const body of ['x', pack.body.replace('1', '99999999'), pack.body.slice(0, -1)])
+      t.equal((await call('uploadFiles', { ...pack, body })).status, 400, body)
     const read = { query: `?path=${folder}/a.txt` }
     t.equal((await call('readFile', read)).text, '{"a":1}')
     t.equal((await call('readFile', { ...read, headers: { range: 'bytes=1-3' } })).text, '"a"')
@@ -160,6 +164,9 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await call('renameFile', { body: { path: `${folder}/a.txt`, name: 'b.txt' } })
     await call('copyFiles', { body: { paths: [`${folder}/b.txt`], folder } })
     await call('moveFiles', { body: { paths: [`${folder}/b.txt`], folder } })
+    const long = Array.from({ length: 1000 }, (_, n) => `${folder}/${'ä/'.repeat(1000)}${n}`)
+    const moved = await call('moveFiles', { body: { paths: long, folder } })
+    t.equal(moved.text.split('FILE_NOT_FOUND').length, 1001, 'each long path has its result')
     const move = async (operation: string, path: string): Promise<string> => {
       const { text } = await call(operation, { body: { paths: [path] } })
       return (JSON.parse(text) as { items: { newPath: string }[] }).items[0]?.newPath ?? ''
@@ -462,7 +469,7 @@ interface Call {
   /** The name of a node or user. */
   readonly name?: string
   readonly query?: string
-  readonly body?: object
+  readonly body?: object | string
   readonly headers?: Readonly<Record<string, string>>
   readonly enough?: (text: string) => boolean
 }

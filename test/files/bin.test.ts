@@ -1,5 +1,4 @@
 import { chmodSync, lstatSync } from 'node:fs'
-import type { FileHandle } from 'node:fs/promises'
 import { env, geteuid } from 'node:process'
 import t, { type Test } from 'tap'
 import { FileBin } from '../../src/files/bin.ts'
@@ -93,13 +92,11 @@ t.test('a removal that fails leaves nothing in the bin', async (t) => {
   const tree = { busy: '', full: '', closed: '', 'bound/file': '' }
   const { home, remove } = homeWith(t, tree)
   home.fail('rename', /^busy$/, 'EBUSY')
-  home.fail('open', /closed/, 'EACCES')
+  home.fail('create', /closed/, 'EACCES')
   home.mount('bound', { isBind: true })
-  const opened: FileHandle[] = []
-  home.around('open', /full/, async (call) => {
-    const file = (await call()) as FileHandle
-    opened.push(file)
-    return Object.assign(file, { writeFile: () => Promise.reject(systemError('ENOSPC')) })
+  home.around('create', /full/, async (call) => {
+    await call()
+    throw systemError('ENOSPC')
   })
   t.strictSame(await remove('busy', 'full', 'closed', 'bound/file', '.local', '.', 'a/none'), [
     'FILE_CLOSED: The system is using busy, so it cannot be changed.',
@@ -110,7 +107,7 @@ t.test('a removal that fails leaves nothing in the bin', async (t) => {
     'FILE_CLOSED: ~ contains the bin, so it cannot be removed.',
     'FILE_NOT_FOUND: a/none does not exist, or you do not have access to it.',
   ])
-  t.strictSame([home.tree(), home.tree(BIN), opened[0]?.fd], [tree, EMPTY, -1])
+  t.strictSame([home.tree(), home.tree(BIN)], [tree, EMPTY])
 })
 
 t.test('another disk has its own bin at its top, with paths that start there', async (t) => {

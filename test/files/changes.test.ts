@@ -28,7 +28,7 @@ t.test('a move replaces nothing, not even an empty folder or a broken link', asy
 
 t.test('a file does not replace one that the check for the name has missed', async (t) => {
   const home = new TestHome(t, { a: '1', b: '2' })
-  home.fail('lstat', /^b$/, 'ENOENT')
+  home.fail('find', /^b$/, 'ENOENT')
   await t.rejects(moveTo(home.at('a'), home.at('b')), { code: 'FILE_EXISTS' })
   t.strictSame(home.tree(), { a: '1', b: '2' })
 })
@@ -74,4 +74,5 @@ t.test('creates a folder with those above it, unless the name is taken', async (
   t.strictSame(await createFolder(ask), { path: home.at('a/b/c'), name: 'c' })
   t.strictSame(home.tree(), { 'a/b/c/': '' })
   await t.rejects(createFolder(ask), { code: 'FILE_EXISTS' })
+  await t.rejects(createFolder({ ...ask, name: 'a/  ' }), { message: /more than spaces/ })
 })

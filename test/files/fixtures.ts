@@ -15,18 +15,21 @@ import promises from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join, relative, resolve } from 'node:path'
 import type { Test } from 'tap'
+import { disk } from '../../src/files/disk.ts'
 import type { Moved } from '../../src/files/protocol.ts'
 import { replaceBuiltin } from '../fixtures/replace-builtin.ts'
 
 /** Entries by their path in the home: a file with its text, a link with `-> target`, an empty folder with a last slash. */
 export type Tree = Readonly<Record<string, string>>
 
-/** The functions of node:fs/promises that tests can disturb, with the places of the arguments whose paths they change. */
+/** The functions of node:fs/promises and of `disk` that tests can disturb, with the places of the arguments whose paths they change. */
 const CHANGED = {
   access: [],
   chmod: [0],
   chown: [0],
   copyFile: [1],
+  create: [0],
+  find: [],
   link: [0, 1],
   lstat: [],
   lutimes: [0],
@@ -50,7 +53,7 @@ const isIn = (folder: string, path: string) => `${path}/`.startsWith(`${folder}/
 export const systemError = (code: string) => Object.assign(new Error(code), { code })
 
 /**
- * A temporary home with imitated mounts and faults, which need no root. Until the test ends, node:fs/promises refuses all
+ * A temporary home with imitated mounts and faults, which need no root. Until the test ends, these functions refuse all
  * changes outside of it. So a defect in the code that deletes files, or a mutant of that code, cannot harm the machine.
  */
 export class TestHome {
@@ -65,11 +68,12 @@ export class TestHome {
     mkdirSync(this.path)
     this.write(tree)
     const operations = Object.keys(CHANGED) as Operation[]
-    replaceBuiltin(
-      t,
-      promises,
-      Object.fromEntries(operations.map((name) => [name, this.#wrap(name)])),
-    )
+    for (const calls of [promises, disk]) {
+      const wrapped = operations
+        .filter((name) => name in calls)
+        .map((name) => [name, this.#wrap(name, Reflect.get(calls, name))])
+      replaceBuiltin(t, calls, Object.fromEntries(wrapped))
+    }
     t.teardown(() => rmSync(this.#root, { recursive: true, force: true }))
   }
 
@@ -121,8 +125,7 @@ export class TestHome {
     )
   }
 
-  #wrap(operation: Operation): Call {
-    const real = promises[operation] as Call
+  #wrap(operation: Operation, real: Call): Call {
     return async (...args) => {
       const paths = args.map((each) =>
         resolve(String(each).replace(/^\/proc\/self\/fd\/\d+/, (fd) => readlinkSync(fd))),

@@ -1,6 +1,7 @@
 import { geteuid } from 'node:process'
 import t from 'tap'
-import { forEachPath, FileBin } from '../../src/files/bin.ts'
+import { FileBin } from '../../src/files/bin.ts'
+import { forEachPath } from '../../src/files/each-path.ts'
 import { createFolder } from '../../src/files/changes.ts'
 import { openContent } from '../../src/files/file-content.ts'
 import { FolderListing } from '../../src/files/folder-listing.ts'

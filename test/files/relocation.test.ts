@@ -101,8 +101,8 @@ t.test('what a program saves at the last moment of a move stays at the old place
 
 t.test('a rename needs no room, and replaces no file that the check has missed', async (t) => {
   const { home, move } = homeWith(t, { a: '1', b: '2', 'to/b': 'faster' })
-  home.fail('open', /^to\/a$/, 'ENOSPC')
-  home.fail('lstat', /^to\/b$/, 'ENOENT')
+  home.fail('create', /^to\/a$/, 'ENOSPC')
+  home.fail('find', /^to\/b$/, 'ENOENT')
   t.strictSame(await move(['a', 'b'], 'to'), ['to/a', 'FILE_EXISTS: to/b already exists.'])
   t.strictSame(home.tree(), { 'to/a': '1', b: '2', 'to/b': 'faster' })
 })

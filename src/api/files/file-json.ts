@@ -9,6 +9,14 @@ export const filePath = z
 
 export const fileName = z.string().min(1).max(4096)
 
+export const replaceQuery = z
+  .enum(['true', 'false', 'bin'])
+  .default('false')
+  .describe(
+    'Whether to replace a file: `bin` puts the old file into the bin, and `true` overwrites it.',
+  )
+  .transform((replace) => (replace === 'bin' ? replace : replace === 'true'))
+
 const path = z
   .string()
   .describe('Absolute. A path that is not UTF-8 is `base64:` and its bytes in Base64url.')

@@ -18,6 +18,9 @@ const IDLE_MS = 5 * 60_000
 /** A larger answer cannot come from a file server of ours. */
 const ANSWER_BYTES = 32 * 1024 * 1024
 
+/** A file server takes a query of 1 MiB, of which paths may have this much. */
+const PATHS_BYTES = 900 * 1024
+
 /** For a file server that does not know an operation. */
 const OUTDATED =
   'The cluster has the programs of an older Atelier than this server. Ask an administrator to update them, on Kubernetes in the setting programs.image.'
@@ -232,6 +235,22 @@ export function separateBody(request: Readable): Readable {
       request.resume()
     })
   return body
+}
+
+/** Splits paths into lists that each fit into one request to a file server. */
+export function splitPaths(paths: readonly string[]): readonly (readonly string[])[] {
+  const lists: string[][] = []
+  let room = 0
+  for (const path of paths) {
+    const { length } = encodeURIComponent(`${JSON.stringify(path)},`)
+    if (length > room) {
+      lists.push([])
+      room = PATHS_BYTES
+    }
+    lists.at(-1)?.push(path)
+    room -= length
+  }
+  return lists
 }
 
 /** True if no server listens on the socket, or if the host of a helper is lost. */

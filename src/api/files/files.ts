@@ -1,3 +1,4 @@
+import { bodyParser } from '@koa/bodyparser'
 import type { Context } from 'koa'
 import { z } from 'zod'
 import type { AuditAction } from '../../audit/audit-event.ts'
@@ -5,6 +6,7 @@ import { asAtelierError } from '../../errors.ts'
 import type { Moved } from '../../files/protocol.ts'
 import { type AuditedDeps, recordRequest } from '../admin/audited-requests.ts'
 import type { Api } from '../api.ts'
+import { unreadableBody } from '../middleware.ts'
 import { queryInteger } from '../request-fields.ts'
 import {
   binResponse,
@@ -15,7 +17,7 @@ import {
   movedResponse,
   namedPathResponse,
 } from './file-json.ts'
-import type { FileServers } from './file-servers.ts'
+import { type FileServers, splitPaths } from './file-servers.ts'
 import type { SessionBin } from './session-bin.ts'
 
 export interface FileDeps {
@@ -52,6 +54,8 @@ const listFiles = {
 } as const
 
 const paths = z.object({ paths: z.array(filePath).min(1).max(1000) })
+/** Takes that many paths of the greatest length. */
+const readBody = bodyParser({ enableTypes: ['json'], jsonLimit: '6mb', onError: unreadableBody })
 
 const createFolder = {
   id: 'createFolder',
@@ -89,6 +93,7 @@ const renameFile = {
 const relocation = {
   method: 'post',
   description: 'Each file or folder arrives completely, or nothing of it changes.',
+  readBody,
   body: paths.extend({
     folder: filePath.describe('The folder that gets them. It may be on another file system.'),
     ifExists: z
@@ -122,6 +127,7 @@ const removeFiles = {
   path: '/files/remove',
   summary: 'Move files and folders to the bin, or delete them for good',
   description: 'Their new paths restore them.',
+  readBody,
   body: paths.extend({
     forGood: z.boolean().default(false).describe('Whether to delete them without the bin.'),
   }),
@@ -158,6 +164,7 @@ const restoreFiles = {
   path: '/files/restore',
   summary: 'Move files and folders from the bin back to their places',
   description: 'The saved state of a removed session returns as a stopped session with a new id.',
+  readBody,
   body: paths,
   errors: ['LAUNCHER_UNAVAILABLE'],
   responses: { 200: { description: 'The results.', body: movedResponse } },
@@ -168,6 +175,7 @@ const eraseFiles = {
   method: 'post',
   path: '/files/erase',
   summary: 'Delete files and folders in the bin for good',
+  readBody,
   body: paths.extend({
     removedUntil: z.iso
       .datetime({ offset: true })
@@ -228,7 +236,6 @@ export function fileRoutes(api: Api, deps: FileDeps & AuditedDeps & HomeDeps): v
     { user, body: ask, ctx }: PathsRequest,
     action?: AuditAction,
   ) => {
-    const request = { operation, ask, isLong: true }
     const record = (paths: readonly string[], more: object = {}) => {
       if (action === undefined || paths.length === 0) return
       recordRequest(deps, ctx, {
@@ -237,15 +244,20 @@ export function fileRoutes(api: Api, deps: FileDeps & AuditedDeps & HomeDeps): v
         details: { paths, count: paths.length, to: ask.folder, ...more },
       })
     }
-    const items = await fileServers
-      .request(user, movedResponse.shape.items, request)
-      .catch((error: unknown) => {
-        // The file server may have handled some paths before it failed.
-        const { status, code } = asAtelierError(error)
-        if (status >= 500) record(ask.paths, { result: code })
-        throw error
-      })
-    record(items.filter(({ problem }) => problem === null).map(({ path }) => path))
+    const items: Moved[] = []
+    for (const part of splitPaths(ask.paths)) {
+      const request = { operation, ask: { ...ask, paths: part }, isLong: true }
+      const results = await fileServers
+        .request(user, movedResponse.shape.items, request)
+        .catch((error: unknown) => {
+          // The file server may have handled some paths before it failed.
+          const { status, code } = asAtelierError(error)
+          if (status >= 500) record(part, { result: code })
+          throw error
+        })
+      record(results.filter(({ problem }) => problem === null).map(({ path }) => path))
+      items.push(...results)
+    }
     return { status: 200, body: { items } } as const
   }
   api.add('files', moveFiles, (request) => move('move', request, 'file.moved'))

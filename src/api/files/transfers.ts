@@ -5,7 +5,7 @@ import { type AuditedDeps, recordRequest } from '../admin/audited-requests.ts'
 import { optionalText } from '../response-fields.ts'
 import type { Api } from '../api.ts'
 import { queryPosition } from '../request-fields.ts'
-import { ENTRY_ERRORS, fileName, filePath, uploadResponse } from './file-json.ts'
+import { ENTRY_ERRORS, fileName, filePath, replaceQuery, uploadResponse } from './file-json.ts'
 import { separateBody } from './file-servers.ts'
 import type { FileDeps } from './files.ts'
 
@@ -102,12 +102,7 @@ const uploadFile = {
     ...place,
     size: queryPosition().describe('The size of the whole file, in bytes.'),
     offset: queryPosition().describe('Where this part starts.'),
-    replace: z
-      .enum(['true', 'false', 'bin'])
-      .default('false')
-      .describe(
-        'Whether to replace a file: `bin` puts the old file into the bin, and `true` overwrites it.',
-      ),
+    replace: replaceQuery,
     modifiedAt: z
       .string()
       .regex(/^\d{1,13}$/)
@@ -172,14 +167,9 @@ export function transferRoutes(api: Api, deps: FileDeps & AuditedDeps): void {
     return { status: 200, body: await fileServers.request(user, uploadResponse, request) }
   })
   api.add('files', uploadFile, async ({ user, params, query, ctx }) => {
-    const { replace, modifiedAt, ...rest } = query
+    const { modifiedAt, ...rest } = query
     const time = modifiedAt === undefined ? {} : { modifiedAt: Number(modifiedAt) }
-    const ask = {
-      ...params,
-      ...rest,
-      ...time,
-      replace: replace === 'bin' ? replace : replace === 'true',
-    }
+    const ask = { ...params, ...rest, ...time }
     const body = separateBody(ctx.req)
     try {
       const request = { operation: 'upload', ask, body }

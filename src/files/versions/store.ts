@@ -2,6 +2,7 @@ import { lstat, mkdir, readdir, rename, rmdir } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { EARLIER_NAME, HISTORY, HISTORY_OFF, UNSAVED } from '../../ides/versions/layout.ts'
 import { exists } from '../changes.ts'
+import { oncePerFolder } from '../each-path.ts'
 import { type Bytes, onDisk, realPath } from '../path-text.ts'
 
 /** With the name of its page, the id of an unsaved version. */
@@ -42,11 +43,26 @@ export class VersionStore {
       .filter((version) => original === undefined || version.original === original)
   }
 
-  /** Moves all versions of a file or folder that has moved. Never throws: they then stay under the old path. */
-  async follow(from: Bytes, to: Bytes): Promise<void> {
-    const [source, target] = [await withoutLinksAbove(from), await withoutLinksAbove(to)]
-    if (source === target) return
-    for (const version of [...(await this.#listUnsaved()), ...(await this.#listEarlier(source))]) {
+  /** Moves all versions of the files and folders that have moved. Never throws: they then stay under the old path. */
+  async follow(moves: readonly (readonly [from: Bytes, to: Bytes])[]): Promise<void> {
+    const unsaved = await this.#listUnsaved()
+    const realOf = oncePerFolder(withoutLinks)
+    const resolve = async (path: Bytes) =>
+      posix.join(await realOf(posix.dirname(path)), posix.basename(path))
+    const namesIn = oncePerFolder(
+      async (folder) =>
+        new Set(await readdir(onDisk(this.history + folder), 'latin1').catch(() => [])),
+    )
+    for (const [from, to] of moves) {
+      const [source, target] = [await resolve(from), await resolve(to)]
+      const hasEarlier = (await namesIn(posix.dirname(source))).has(posix.basename(source))
+      const earlier = hasEarlier ? await this.#listEarlier(source) : []
+      if (source !== target) await this.#move([...unsaved, ...earlier], source, target)
+    }
+  }
+
+  async #move(versions: readonly StoredVersion[], source: Bytes, target: Bytes): Promise<void> {
+    for (const version of versions) {
       const { original, path } = version
       if (!`${original}/`.startsWith(`${source}/`)) continue
       const moved = this.#pathOf(version, target + original.slice(source.length))

@@ -1,5 +1,5 @@
 import { createReadStream, createWriteStream } from 'node:fs'
-import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
+import { lstat, mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { AtelierError } from '../../errors.ts'
@@ -43,7 +43,8 @@ export class Versions {
         count: 0,
         size: 0,
         keptAt: new Date(keptAt).toISOString(),
-        missing: !(await exists(original)),
+        // The original may be on a dead mount.
+        missing: !(await lstat(onDisk(original)).catch(() => undefined)),
       }
       files.set(original, { ...file, count: file.count + 1, size: file.size + size })
     }

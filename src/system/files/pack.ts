@@ -13,7 +13,7 @@ export interface PackedFile {
 }
 
 export async function* writePack(
-  head: { readonly files: readonly PackedFile[] },
+  head: { readonly files: readonly Pick<PackedFile, 'size'>[] },
   content: AsyncIterable<Buffer> | Iterable<Buffer>,
 ): AsyncGenerator<Buffer> {
   yield Buffer.from(`${JSON.stringify(head)}\n`)
@@ -51,6 +51,12 @@ export class PackReader {
       left -= piece.length
       yield piece
     }
+  }
+
+  /** Yields all that has not been read. */
+  async *rest(): AsyncGenerator<Buffer> {
+    yield this.#take(Infinity)
+    yield* { [Symbol.asyncIterator]: () => this.#chunks }
   }
 
   /** Waits for the regular end of the stream. A sender that has noticed a problem breaks it off instead. */

@@ -1,6 +1,5 @@
 // In a folder that others can write to, a name may become a link between two calls. An open descriptor cannot.
-import { constants } from 'node:fs'
-import { open } from 'node:fs/promises'
+import { closeSync, constants, openSync } from 'node:fs'
 
 const O_PATH = 0o10_000_000
 
@@ -18,6 +17,10 @@ export async function withPinned<T>(
   flags: number,
   use: (pinned: string) => Promise<T>,
 ): Promise<T> {
-  const handle = await open(path, flags, 0o600)
-  return use(pinnedPath(handle.fd)).finally(() => handle.close())
+  const descriptor = openSync(path, flags, 0o600)
+  try {
+    return await use(pinnedPath(descriptor))
+  } finally {
+    closeSync(descriptor)
+  }
 }

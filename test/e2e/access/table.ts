@@ -33,7 +33,7 @@ export function readTable(): readonly Row[] {
       scope,
       method,
       target,
-      body: body.join(' ') || undefined,
+      body: body.join(' ').replace(/\\n$/, '\n') || undefined,
       isOfRouter: section === '[routers]',
     })
   }

@@ -53,6 +53,8 @@ t.test('idempotency keys and rate limits', async (t) => {
     t.match(refused.body, { error: { code: 'TOO_MANY_REQUESTS', message: /more than 5 requests/ } })
     t.ok(Number(refused.headers.get('retry-after')) > 0)
     t.equal(refused.headers.get('ratelimit-limit'), '5')
+    const upload = await user.request('POST', '/api/v1/files/uploads?folder=/', {})
+    t.equal(upload.status, 400, 'uploads count apart')
     const nobody = new ApiUser({ address: atelier.address, cookie: '' })
     const guess = () => nobody.request<object>('POST', '/api/v1/sign-in', { token: 'guess' })
     t.strictSame([(await guess()).status, (await guess()).status], [401, 401])

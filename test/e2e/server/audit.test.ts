@@ -70,6 +70,25 @@ t.test('uploads and downloads are in the audit log, and in the log of the node',
   t.strictSame(await page(`&cursor=${first.next}`), { items: entries.slice(0, 1), next: null })
 })
 
+t.test('each stored file of a shared upload is in the audit log', async (t) => {
+  const { user } = await sharedAtelier()
+  const folder = await dataDirectory(t)
+  await chmod(folder, 0o777)
+  await writeFile(join(folder, 'taken'), '')
+  const files = ['a', 'taken', 'b'].map((name, size) => ({ name, size }))
+  const body = `${JSON.stringify({ files })}\nxyz`
+  await (
+    await user.fetch(`/api/v1/files/uploads?folder=${folder}`, { method: 'POST', body })
+  ).text()
+  t.strictSame(
+    (await auditEntries(user, { search: folder }, 2)).map(({ details }) => details),
+    [
+      { path: join(folder, 'a'), bytes: 0 },
+      { path: join(folder, 'b'), bytes: 2 },
+    ],
+  )
+})
+
 t.test('sign-in links and actions of administrators are in the audit log', async (t) => {
   const { user } = await sharedAtelier()
   const [link] = await auditEntries(user, { action: 'sign-in.link-created' })

@@ -21,7 +21,7 @@ function standIn(failures: (Error | null)[] = []) {
         return { offset: length() } as T
       },
     },
-    async send({ address, body }: SentPart) {
+    async send<T>({ address, body }: SentPart) {
       const query = new URLSearchParams(address.split('?')[1])
       replaces.push(query.get('replace'))
       const failure = failures.shift()
@@ -29,7 +29,7 @@ function standIn(failures: (Error | null)[] = []) {
       t.equal(Number(query.get('offset')), length())
       stored.push(Buffer.from(await body.arrayBuffer()))
       const isWhole = length() === Number(query.get('size'))
-      return { offset: length(), path: isWhole ? '/home/ada/x' : null }
+      return { offset: length(), path: isWhole ? '/home/ada/x' : null } as T
     },
     pause: async () => void (pauses += 1),
   })
@@ -98,20 +98,61 @@ t.test('a file that changes on its computer during the upload is not sent again'
   t.equal(pauses(), 0)
 })
 
-t.test('a folder with 20,000 files does not keep the browser busy', async (t) => {
+/** A stand-in for the server that lists the names in each request. The file `taken` exists. */
+function sharedStandIn(failure?: Error) {
+  const requests: string[][] = []
   const queue = new UploadQueue({
-    api: { request: () => Promise.reject(new Error('no request is needed')) },
-    send: async ({ body }) => ({ offset: body.size, path: '/home/ada/x' }),
+    api: { request: async <T>() => ({ offset: 0 }) as T },
+    async send<T>({ method, address, body }: SentPart) {
+      if (method === 'PUT') {
+        requests.push([new URLSearchParams(address.split('?')[1]).get('name') ?? ''])
+        return { offset: body.size, path: '/home/ada/x' } as T
+      }
+      const { files } = JSON.parse((await body.text()).split('\n')[0] ?? '')
+      const names: string[] = files.map(({ name }: { name: string }) => name)
+      requests.push(names)
+      if (failure !== undefined) throw failure
+      return {
+        items: names.map((name) => ({ code: name === 'taken' ? 'FILE_EXISTS' : null })),
+      } as T
+    },
+    pause: async () => undefined,
   })
-  const file = new File(['x'], 'x')
-  queue.add(
-    '/home/ada',
-    Array.from({ length: 20_000 }, (_, n) => ({ file, name: String(n) })),
-  )
+  const add = (names: readonly string[]) =>
+    queue.add(
+      '/home/ada',
+      names.map((name) => ({ file: new File(['x'], 'x'), name })),
+    )
+  const states = () => queue.uploads().map(({ state }) => state)
+  return { requests, add, states }
+}
+
+t.test('20,000 small files need few requests, and do not keep the browser busy', async (t) => {
+  const { requests, add, states } = sharedStandIn()
+  add(Array.from({ length: 20_000 }, (_, n) => String(n)))
   // A queue that searches all files after each change would need minutes.
-  await until(() => queue.uploads().every(({ state }) => state === 'done'))
-  t.equal(queue.uploads().length, 20_000)
+  await until(() => states().every((state) => state === 'done'))
+  t.equal(new Set(requests.flat()).size, 20_000)
+  t.equal(requests.length, 80)
 })
+
+t.test('each file of a shared request has its own result', async (t) => {
+  const { add, states } = sharedStandIn()
+  add(['a', 'taken', 'b'])
+  await until(() => !states().includes('running'))
+  t.strictSame(states(), ['done', 'exists', 'done'])
+})
+
+for (const [status, attempts] of [
+  [413, 1],
+  [503, 5],
+] as const)
+  t.test(`files go alone if their shared request keeps getting ${status}`, async (t) => {
+    const { requests, add, states } = sharedStandIn(new ApiError('X', status, ''))
+    add(['a', 'b'])
+    await until(() => states().every((state) => state === 'done'))
+    t.strictSame(requests, [...Array.from({ length: attempts }, () => ['a', 'b']), ['a'], ['b']])
+  })
 
 t.test('the same file gets the same id', async (t) => {
   t.equal(uploadId('a'), uploadId('a'))

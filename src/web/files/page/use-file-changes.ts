@@ -7,7 +7,7 @@ import { summarizeProblems } from './problem-summary.ts'
 import { FOLDERS } from './folder-query.ts'
 
 /** The API accepts this many paths in one request. */
-const MAX_PATHS = 500
+const MAX_PATHS = 1000
 
 /** The last removed files, which can be brought back. */
 interface Removed {

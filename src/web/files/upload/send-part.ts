@@ -2,6 +2,7 @@ import { ApiError, parseApiError } from '../../api/api.ts'
 
 /** A part of a file on its way to the server. */
 export interface SentPart {
+  readonly method: 'PUT' | 'POST'
   /** The path below /api/v1, with its query. */
   readonly address: string
   readonly body: Blob
@@ -9,17 +10,12 @@ export interface SentPart {
   readonly onProgress: (bytes: number) => void
 }
 
-/** Sends a part of a file. Unlike `fetch`, XMLHttpRequest reports its progress. Every failure is an ApiError. */
-export function sendPart({
-  address,
-  body,
-  signal,
-  onProgress,
-}: SentPart): Promise<{ readonly offset: number; readonly path: string | null }> {
+/** Sends a part of a file, or several small files. Unlike `fetch`, XMLHttpRequest reports its progress. Every failure is an ApiError. */
+export function sendPart<T>({ method, address, body, signal, onProgress }: SentPart): Promise<T> {
   return new Promise((resolve, reject) => {
     const request = new XMLHttpRequest()
     const stop = (): void => request.abort()
-    request.open('PUT', `/api/v1${address}`)
+    request.open(method, `/api/v1${address}`)
     request.setRequestHeader('content-type', 'application/octet-stream')
     request.setRequestHeader('x-atelier-person', 'true')
     request.upload.addEventListener('progress', ({ loaded }) => onProgress(loaded))

@@ -1,6 +1,7 @@
-import type { UploadPart } from '../../../files/protocol.ts'
+import type { Moved, UploadPart } from '../../../files/protocol.ts'
 import { ApiError, type Api } from '../../api/api.ts'
 import { sendPart, type SentPart } from './send-part.ts'
+import { takeTogether, toPack } from './small-files.ts'
 import { backoff } from '../../../system/backoff.ts'
 
 /** A file to upload: its name may begin with folders. */
@@ -21,10 +22,12 @@ export interface Upload {
   readonly problem: string | null
 }
 
-/** How many files are sent at the same time. */
+/** How many requests are sent at the same time. */
 const AT_ONCE = 3
 /** Proxies may limit the size or time of a request, and a lost connection costs at most this much on the way. */
 const PART_BYTES = 32 * 1024 * 1024
+/** After this many failures of a shared request, its files go alone. */
+const SHARED_ATTEMPTS = 5
 const MAX_PAUSE_MS = 15_000
 const FILE_CHANGED =
   'This file was changed or removed on your computer during the upload. Choose it again.'
@@ -35,6 +38,7 @@ const NEEDS_USER: ReadonlySet<Upload['state']> = new Set(['exists', 'binless', '
 interface Item extends Upload {
   readonly file: File
   readonly replace: UploadPart['replace']
+  readonly goesAlone: boolean
   readonly stop: AbortController
 }
 
@@ -50,10 +54,10 @@ export class UploadQueue {
   readonly #deps: UploadQueueDeps
   readonly #listeners = new Set<() => void>()
   readonly #doneListeners = new Set<() => void>()
-  /** All uploads in their order. The groups of keys below spare a search among thousands of files. */
+  /** All uploads in their order. The keys below spare a search among thousands of files. */
   readonly #items = new Map<number, Item>()
   readonly #waiting = new Set<number>()
-  readonly #running = new Set<number>()
+  #requests = 0
   /** The items as an array, until the next change. */
   #list: readonly Item[] | undefined
   #lastKey = 0
@@ -71,7 +75,7 @@ export class UploadQueue {
     return () => this.#listeners.delete(listener)
   }
 
-  /** Calls the listener when a file is complete. Returns a function that ends this. */
+  /** Calls the listener when files may have arrived. Returns a function that ends this. */
   onDone(listener: () => void): () => void {
     this.#doneListeners.add(listener)
     return () => this.#doneListeners.delete(listener)
@@ -89,6 +93,7 @@ export class UploadQueue {
         state: 'waiting',
         problem: null,
         replace: false,
+        goesAlone: false,
         stop: new AbortController(),
       })
     }
@@ -109,39 +114,91 @@ export class UploadQueue {
   remove(keys: ReadonlySet<number>): void {
     const removed = [...keys].flatMap((key) => this.#items.get(key) ?? [])
     for (const { key } of removed) {
-      for (const group of [this.#items, this.#waiting, this.#running]) group.delete(key)
+      for (const group of [this.#items, this.#waiting]) group.delete(key)
     }
     this.#changed()
     for (const item of removed) {
       item.stop.abort()
-      if (item.state === 'done' || item.state === 'waiting' || item.state === 'exists') continue
+      if (!item.goesAlone || ['done', 'waiting', 'exists'].includes(item.state)) continue
       void this.#deps.api.request('DELETE', addressOf(item)).catch(() => undefined)
     }
     this.#next()
   }
 
   #next(): void {
-    for (const key of this.#waiting) {
-      if (this.#running.size >= AT_ONCE) return
-      const item = this.#items.get(key)
-      if (item !== undefined) void this.#run(item)
+    while (this.#requests < AT_ONCE) {
+      const items = takeTogether(this.#waitingItems())
+      const [first] = items
+      if (first === undefined) return
+      for (const item of items)
+        this.#change(item, { state: 'running', goesAlone: items.length === 1 })
+      this.#requests += 1
+      void (items.length === 1 ? this.#runAlone(first) : this.#runTogether(first, items)).finally(
+        () => {
+          this.#requests -= 1
+          for (const listener of this.#doneListeners) listener()
+          this.#next()
+        },
+      )
     }
   }
 
-  async #run(item: Item): Promise<void> {
-    this.#change(item, { state: 'running' })
+  *#waitingItems(): Generator<Item> {
+    for (const key of this.#waiting) {
+      const item = this.#items.get(key)
+      if (item !== undefined) yield item
+    }
+  }
+
+  async #runAlone(item: Item): Promise<void> {
     try {
       await this.#sendAll(item)
-      this.#change(item, { state: 'done', sent: item.size })
-      for (const listener of this.#doneListeners) listener()
+      this.#finish(item, { code: null, problem: null })
     } catch (error) {
       const code = error instanceof ApiError ? error.code : ''
-      const problem = error instanceof Error ? error.message : String(error)
-      const state =
-        code === 'FILE_EXISTS' ? 'exists' : code === 'BIN_MISSING' ? 'binless' : 'failed'
-      this.#change(item, { state, problem, sent: 0 })
+      this.#finish(item, { code, problem: error instanceof Error ? error.message : String(error) })
     }
-    this.#next()
+  }
+
+  /** If the request keeps failing, each file goes alone, and so gets its own reason. */
+  async #runTogether({ folder, replace }: Item, items: readonly Item[]): Promise<void> {
+    const { send = sendPart, pause = wait } = this.#deps
+    const signal = AbortSignal.any(items.map(({ stop }) => stop.signal))
+    const body = toPack(items)
+    const address = `/files/uploads?${new URLSearchParams({ folder, replace: String(replace) }).toString()}`
+    const onProgress = (bytes: number): void => {
+      for (const item of items)
+        this.#change(item, { state: 'running', sent: Math.floor((item.size * bytes) / body.size) })
+    }
+    for (let failures = 1; failures <= SHARED_ATTEMPTS && !signal.aborted; failures++) {
+      try {
+        const { items: results } = await send<{ items: readonly Moved[] }>({
+          method: 'POST',
+          address,
+          body,
+          signal,
+          onProgress,
+        })
+        for (const [index, item] of items.entries())
+          this.#finish(
+            item,
+            results[index] ?? { code: '', problem: 'The server has not stored it.' },
+          )
+        return
+      } catch (error) {
+        if (signal.aborted || !(error instanceof ApiError && PASSING.has(error.status))) break
+        for (const item of items) this.#change(item, { state: 'reconnecting' })
+        await pause(backoff(failures, 500, MAX_PAUSE_MS))
+      }
+    }
+    for (const item of items)
+      this.#change(item, { state: 'waiting', sent: 0, goesAlone: !signal.aborted })
+  }
+
+  #finish(item: Item, { code, problem }: Pick<Moved, 'code' | 'problem'>): void {
+    if (code === null) return this.#change(item, { state: 'done', sent: item.size })
+    const state = code === 'FILE_EXISTS' ? 'exists' : code === 'BIN_MISSING' ? 'binless' : 'failed'
+    this.#change(item, { state, problem, sent: 0 })
   }
 
   async #sendAll(item: Item): Promise<void> {
@@ -154,12 +211,13 @@ export class UploadQueue {
         offset ??= await this.#offsetOf(item)
         const from = offset
         const part: SentPart = {
+          method: 'PUT',
           address: `${addressOf(item)}&size=${size}&offset=${from}&replace=${item.replace}&modifiedAt=${Math.max(0, file.lastModified)}`,
           body: file.slice(from, from + PART_BYTES),
           signal: stop.signal,
           onProgress: (bytes) => this.#change(item, { sent: from + bytes, state: 'running' }),
         }
-        const state = await send(part)
+        const state = await send<{ offset: number; path: string | null }>(part)
         failures = 0
         offset = state.offset
         if (state.path !== null) return
@@ -193,8 +251,6 @@ export class UploadQueue {
     this.#items.set(key, item)
     if (state === 'waiting') this.#waiting.add(key)
     else this.#waiting.delete(key)
-    if (isRunning(item)) this.#running.add(key)
-    else this.#running.delete(key)
     this.#changed()
   }
 

@@ -5,6 +5,7 @@ import { fileRoutes } from '../../../api/files/files.ts'
 import { LocalFileServers } from '../../../api/files/local-file-servers.ts'
 import { runInHelper } from '../../../api/files/run-in-helper.ts'
 import { SessionBin } from '../../../api/files/session-bin.ts'
+import { smallUploadRoutes } from '../../../api/files/small-uploads.ts'
 import { transferRoutes } from '../../../api/files/transfers.ts'
 import type { Audit } from '../../../audit/audit-event.ts'
 import type { Clients } from '../../../auth/clients.ts'
@@ -65,6 +66,7 @@ export function wireHomes(opened: OpenedNode, deps: HomesDeps) {
     routes(api: Api) {
       fileRoutes(api, { fileServers, sessionBin, audit, clientOf, sharesHomes })
       fileVersionRoutes(api, { fileServers, historyMib: opened.live.config.ides.history_mib })
+      smallUploadRoutes(api, { fileServers, audit, clientOf })
       transferRoutes(api, { fileServers, audit, clientOf })
     },
     tasks,

@@ -1,0 +1,73 @@
+// The calls for single entries of a folder. A call through Node's thread pool costs ten times as much as the system call, so
+// these block. Callers first examine the folder through node:fs/promises, so that a dead mount holds up only their request.
+import {
+  accessSync,
+  chmodSync,
+  chownSync,
+  constants,
+  linkSync,
+  lstatSync,
+  lutimesSync,
+  type Mode,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  renameSync,
+  rmdirSync,
+  statSync,
+  symlinkSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs'
+import { copyFile } from 'node:fs/promises'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+
+/** A file up to this size is read or written in one call. */
+export const SMALL_BYTES = 128 * 1024
+/** After this time in ms, other requests get their turn. */
+const TURN_MS = 3
+
+type Path = Buffer | string
+
+let turnEndsAt = 0
+
+function inTurns<A extends unknown[], R>(call: (...args: A) => R): (...args: A) => Promise<R> {
+  return async (...args) => {
+    if (performance.now() > turnEndsAt) {
+      await nextTurn()
+      turnEndsAt = performance.now() + TURN_MS
+    }
+    return call(...args)
+  }
+}
+
+export const disk = {
+  access: inTurns(accessSync),
+  chmod: inTurns(chmodSync),
+  chown: inTurns(chownSync),
+  link: inTurns(linkSync),
+  lutimes: inTurns(lutimesSync),
+  rename: inTurns(renameSync),
+  rmdir: inTurns(rmdirSync),
+  symlink: inTurns(symlinkSync),
+  unlink: inTurns(unlinkSync),
+  stat: inTurns((path: Path) => statSync(path)),
+  lstat: inTurns((path: Path) => lstatSync(path)),
+  /** Like `lstat`, but returns undefined for a missing entry, because an error costs more than the call. */
+  find: inTurns((path: Path) => lstatSync(path, { throwIfNoEntry: false })),
+  mkdir: inTurns((path: Path, mode?: Mode) => void mkdirSync(path, mode)),
+  readdir: inTurns((path: Path) => readdirSync(path, 'latin1')),
+  readlink: inTurns((path: Path) => readlinkSync(path, 'buffer')),
+  readFile: inTurns((file: Path | number) => readFileSync(file)),
+  /** Creates a file that must not exist. */
+  create: inTurns((path: Path, content: Buffer | string, mode: Mode) =>
+    writeFileSync(path, content, { flag: 'wx', mode }),
+  ),
+  /** Fills an empty file. Node's own copy truncates it, after which ext4 writes it out at once. */
+  copyFile: inTurns((from: string, to: string, size: number) =>
+    size > SMALL_BYTES
+      ? copyFile(from, to, constants.COPYFILE_FICLONE)
+      : writeFileSync(to, readFileSync(from), { flag: 'r+' }),
+  ),
+}
