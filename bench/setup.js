@@ -14,7 +14,7 @@ const NEEDED = [
   { program: 'sbatch', package: 'slurm-client' },
   { program: 'munged', package: 'munge' },
   { program: 'chromium', package: 'chromium' },
-  ...['skopeo', 'umoci', 'crun'].map((name) => ({ program: name, package: name })),
+  ...['skopeo', 'umoci', 'crun', 'zip'].map((name) => ({ program: name, package: name })),
 ]
 // Debian installs nginx in a folder that only root has in PATH.
 const env = { ...process.env, PATH: `${process.env.PATH}:/usr/sbin:/sbin` }

@@ -5,7 +5,7 @@ import { runWrk } from '../load/wrk.ts'
 import { SMALL_BYTES } from '../upstream/upstream.ts'
 import type { BenchCase } from './bench-case.ts'
 import { comparison } from './compared.ts'
-import { inRounds } from './rounds.ts'
+import { inRounds, inStarts } from './rounds.ts'
 
 const BALANCERS = ['nginx', 'haproxy'] as const
 /** For each of three sessions. */
@@ -42,7 +42,8 @@ export function balancedCase(kind: keyof typeof LOADS): BenchCase {
     name,
     async run(context) {
       const { files, echo } = context.contenders.upstreams
-      const series = await inRounds(context, names, async (contender, seconds) => {
+      const inTurns = kind === 'http' ? inStarts : inRounds
+      const series = await inTurns(context, names, async (contender, seconds) => {
         const results = await Promise.all(
           sessionsOf(kind === 'http' ? files : echo).map(async (id) => {
             const [port, headers] = [contender.portOf(id), await browserHeaders(contender, id)]

@@ -4,6 +4,7 @@ import { balancedCase } from './balanced-case.ts'
 import type { BenchCase } from './bench-case.ts'
 import { HOPS, REMOTE } from './compared.ts'
 import { echoCase } from './echo-case.ts'
+import { everydayCase } from './everyday-case.ts'
 import { firstResultCase } from './first-result-case.ts'
 import { gossipCase } from './gossip-case.ts'
 import { httpCase } from './http-case.ts'
@@ -26,6 +27,7 @@ import { agentDownloadCase, downloadCase, uploadCase } from './transfer-case.ts'
 
 /** All benchmarks, in the order in which they run. */
 export const CASES: readonly BenchCase[] = [
+  everydayCase(process.env),
   firstResultCase(process.env),
   httpCase({
     name: 'small-http',

@@ -1,7 +1,7 @@
 import { runWrk } from '../load/wrk.ts'
 import type { BenchCase } from './bench-case.ts'
 import { type Compared, PROXIES } from './compared.ts'
-import { inRounds } from './rounds.ts'
+import { inStarts } from './rounds.ts'
 
 /** Measures requests by wrk for one file of the upstream on keep-alive connections. */
 export function httpCase(options: {
@@ -18,7 +18,7 @@ export function httpCase(options: {
     name,
     async run(context) {
       const { id } = context.contenders.upstreams.files
-      const series = await inRounds(context, names, async (contender, seconds) => {
+      const series = await inStarts(context, names, async (contender, seconds) => {
         const { requests, durationUs, p50Us, p99Us } = await runWrk({
           url: `http://127.0.0.1:${contender.portOf(id)}/s/${id}/${file}`,
           headers: contender.headers,

@@ -55,7 +55,14 @@ export const restartCase: BenchCase = {
     await ours.stop()
     await earlier.stop()
     const title = `restart: a node is killed ${effort.rounds} times`
-    return { benchmark: 'restart', title, unit: 'restarts', series: [], figures }
+    return {
+      benchmark: 'restart',
+      title,
+      unit: 'restarts',
+      series: [],
+      figures,
+      timesOverEarlier: ratios,
+    }
   },
 }
 

@@ -5,6 +5,7 @@ import type { BenchContext, Effort } from './bench-case.ts'
 /** Maximum number of warm-up periods to reach the warm-up count. */
 const MAX_WARM_UPS = 4
 const ROUND_SECONDS = 1
+const ROUNDS_PER_START = 2
 
 /** The result of one measurement of a contender, without the CPU time. `inRounds` adds the CPU time. */
 export interface Measured {
@@ -44,6 +45,26 @@ export async function inRounds(
     }
   }
   return names.map((contender) => ({ contender, samples: samples.get(contender) ?? [] }))
+}
+
+/** Like `inRounds`, but starts the contenders again every two rounds, because two starts of one program differ more than its rounds do. */
+export async function inStarts(
+  context: BenchContext,
+  names: readonly ContenderName[],
+  measure: Measure,
+): Promise<readonly Series[]> {
+  const effort = { ...context.effort, shortRounds: ROUNDS_PER_START }
+  const all: Series[] = []
+  for (let rounds = 0; rounds < context.effort.shortRounds; rounds += ROUNDS_PER_START) {
+    context.contenders.stop()
+    all.push(...(await inRounds({ ...context, effort }, names, measure)))
+  }
+  return names.map((contender) => ({
+    contender,
+    samples: all
+      .filter((series) => series.contender === contender)
+      .flatMap(({ samples }) => samples),
+  }))
 }
 
 /** Returns the CPU time of the contender so far, by the names of a sample's metrics. */

@@ -1,14 +1,10 @@
 import { truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Contender, ContenderName } from '../contenders/contender.ts'
 import { download, type Transfer, upload } from '../load/curl.ts'
-import type { Series } from '../report/result.ts'
 import { BIG_BYTES } from '../upstream/upstream.ts'
 import type { BenchCase, BenchContext } from './bench-case.ts'
 import { type Compared, PROXIES, REMOTE } from './compared.ts'
-import { inRounds, type Measured } from './rounds.ts'
-
-const ROUNDS_PER_START = 2
+import { inStarts, type Measured } from './rounds.ts'
 
 /** Measures a download of 1 GiB from the upstream with curl. */
 export const downloadCase = downloads('download', PROXIES)
@@ -21,8 +17,13 @@ function downloads(name: string, { contenders, figures }: Compared): BenchCase {
     name,
     async run(context) {
       const { id } = context.contenders.upstreams.files
-      const series = await inStarts(context, contenders, async ({ portOf, headers }) =>
-        measured(await download(`http://127.0.0.1:${portOf(id)}/s/${id}/big`, headers, BIG_BYTES)),
+      const series = await inStarts(
+        withShortWarmUp(context),
+        contenders,
+        async ({ portOf, headers }) =>
+          measured(
+            await download(`http://127.0.0.1:${portOf(id)}/s/${id}/big`, headers, BIG_BYTES),
+          ),
       )
       const title = `${name}: GET of 1 GiB by one curl`
       return { benchmark: name, title, unit: 'transfers', series, figures: figures(series) }
@@ -38,10 +39,13 @@ export const uploadCase: BenchCase = {
     const file = join(context.workplace.folder('upload'), 'big')
     writeFileSync(file, '')
     truncateSync(file, BIG_BYTES)
-    const series = await inStarts(context, PROXIES.contenders, async ({ portOf, headers }) =>
-      measured(
-        await upload(`http://127.0.0.1:${portOf(id)}/s/${id}/upload`, headers, file, BIG_BYTES),
-      ),
+    const series = await inStarts(
+      withShortWarmUp(context),
+      PROXIES.contenders,
+      async ({ portOf, headers }) =>
+        measured(
+          await upload(`http://127.0.0.1:${portOf(id)}/s/${id}/upload`, headers, file, BIG_BYTES),
+        ),
     )
     const title = 'upload: PUT of 1 GiB by one curl'
     return { benchmark: 'upload', title, unit: 'transfers', series, figures: [] }
@@ -53,28 +57,7 @@ function measured({ seconds, bytes }: Transfer): Measured {
   return { count: 1, sample: { perSecond, mebibytesPerSecond: (perSecond * bytes) / 1024 ** 2 } }
 }
 
-/**
- * Measures in rounds, and starts the contenders again after every few, because two starts of one program differ more than
- * its rounds do. The warm-up is one transfer, which already has thousands of chunks.
- */
-async function inStarts(
-  context: BenchContext,
-  names: readonly ContenderName[],
-  measure: (contender: Contender) => Promise<Measured>,
-): Promise<readonly Series[]> {
-  const effort = {
-    ...context.effort,
-    warmUpSeconds: 0,
-    warmUpCount: 1,
-    shortRounds: ROUNDS_PER_START,
-  }
-  const all: Series[] = []
-  for (let rounds = 0; rounds < context.effort.shortRounds; rounds += ROUNDS_PER_START) {
-    context.contenders.stop()
-    all.push(...(await inRounds({ ...context, effort }, names, measure)))
-  }
-  return names.map((contender) => ({
-    contender,
-    samples: all.filter((each) => each.contender === contender).flatMap(({ samples }) => samples),
-  }))
+/** One transfer already has thousands of chunks. */
+function withShortWarmUp(context: BenchContext): BenchContext {
+  return { ...context, effort: { ...context.effort, warmUpSeconds: 0, warmUpCount: 1 } }
 }

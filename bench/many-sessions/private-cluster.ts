@@ -25,6 +25,7 @@ export interface Server {
 export interface PrivateCluster {
   readonly servers: readonly Server[]
   readonly postgresPid: number
+  readonly databaseUrl: string
   /** With this secret, a client can sign in as any user. */
   readonly proxySecret: string
 }
@@ -81,7 +82,7 @@ export async function startCluster(
     )
     return seen.every((count) => count === servers.length)
   })
-  return { servers, postgresPid: postgres.pid, proxySecret }
+  return { servers, postgresPid: postgres.pid, databaseUrl: postgres.url, proxySecret }
 }
 
 /** Returns the value of one line of a node's metrics, or 0 if there is no such line. */

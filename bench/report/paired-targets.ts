@@ -1,16 +1,8 @@
-import { type Result, roundRatios, type Sample, seriesOf } from './result.ts'
+import { type Result, roundRatios, type Sample, seriesOf, type Verdict } from './result.ts'
 import { median, percentile } from './statistics.ts'
 
 /** Two builds of the same code differ by a few percent. */
 const REGRESSION = 1.05
-
-/** A target for a figure, and whether it was met. Both are undefined if the run has left the figure out. */
-export interface Verdict {
-  readonly target: string
-  readonly value: number | undefined
-  readonly unit: string
-  readonly holds: boolean | undefined
-}
 
 /** What the README says about processor time. Its word "about" allows a fifth more. */
 const CLAIMS = [
@@ -41,9 +33,7 @@ export function pairedVerdicts(result: Result): readonly Verdict[] {
         judge(`CPU of ${ours} compared with ${earlier}`, ratios(ours, earlier, 'cpuMicroseconds')),
       ]
     })
-  const starts = timesOverEarlier
-    ? [judge('added time compared with earlier', timesOverEarlier)]
-    : []
+  const starts = timesOverEarlier ? [judge('time compared with earlier', timesOverEarlier)] : []
   return [...claims, ...regressions, ...starts]
 }
 

@@ -31,6 +31,16 @@ export interface Result {
   readonly grids?: readonly Grid[]
   /** For a benchmark without series: the time of each round, divided by that of the earlier commit. */
   readonly timesOverEarlier?: readonly number[]
+  /** For a benchmark whose targets stand beside its methods. */
+  readonly verdicts?: readonly Verdict[]
+}
+
+/** A target for a figure, and whether it was met. Both are undefined if the run has left the figure out. */
+export interface Verdict {
+  readonly target: string
+  readonly value: number | undefined
+  readonly unit: string
+  readonly holds: boolean | undefined
 }
 
 /** Figures of several contenders that are not rates, one row per contender. Missing figures are `undefined`. */

@@ -1,5 +1,5 @@
-import { pairedVerdicts, type Verdict } from './paired-targets.ts'
-import type { Result } from './result.ts'
+import { pairedVerdicts } from './paired-targets.ts'
+import type { Result, Verdict } from './result.ts'
 
 interface Target {
   readonly target: string
@@ -80,13 +80,6 @@ const TARGETS: readonly Target[] = [
     unit: 'x',
     value: figure('memory with 200 connections compared with an empty Node program'),
     holds: (value) => value <= 2,
-  },
-  {
-    target: 'start of a session: at most 3.5 times that of the bare IDE',
-    benchmark: 'session-start',
-    unit: 'x',
-    value: figure('a session compared with the bare IDE'),
-    holds: (value) => value <= 3.5,
   },
   {
     target: 'start of a session on Slurm: at most 8 times that of the bare IDE',
@@ -218,13 +211,6 @@ const TARGETS: readonly Target[] = [
     holds: (value) => value <= 60,
   },
   {
-    target: 'restart of a node: a running session answers in half the time of 0.4.0',
-    benchmark: 'restart',
-    unit: 'x',
-    value: figure('time compared with the last release'),
-    holds: (value) => value <= 0.5,
-  },
-  {
     target: 'a lecture hall: no student gets an error',
     benchmark: 'lecture-hall',
     unit: 'errors',
@@ -255,7 +241,10 @@ export function verdicts(results: readonly Result[]): readonly Verdict[] {
     const found = value(result)
     return [{ target, unit, value: found, holds: found === undefined ? undefined : holds(found) }]
   })
-  return [...fixed, ...results.flatMap(pairedVerdicts)]
+  return [
+    ...fixed,
+    ...results.flatMap((result) => [...pairedVerdicts(result), ...(result.verdicts ?? [])]),
+  ]
 }
 
 function figure(name: string): Target['value'] {

@@ -73,11 +73,11 @@ t.test('only targets of benchmarks that ran are checked', async (t) => {
   t.same(verdicts([]), [])
   const start = (value: number): Result => ({
     ...result,
-    benchmark: 'session-start',
-    figures: [{ name: 'a session compared with the bare IDE', value, unit: 'x' }],
+    benchmark: 'sweep',
+    figures: [{ name: 'compared with an array of Slurm', value, unit: 'x' }],
   })
-  t.match(verdicts([start(3.5)]), strictly([{ holds: true }]))
-  t.match(verdicts([start(3.6)]), strictly([{ holds: false }]))
+  t.match(verdicts([start(0.5)]), strictly([{ holds: true }]))
+  t.match(verdicts([start(0.6)]), strictly([{ holds: false }]))
   t.match(verdicts([start(NaN)]), strictly([{ holds: false }]))
   t.strictSame(
     verdicts([{ ...start(1), figures: [] }]).map(({ holds }) => holds),

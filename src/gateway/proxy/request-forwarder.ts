@@ -34,7 +34,7 @@ interface RequestForwarderDeps extends RouteDeps {
 /**
  * Forwards requests through Fastify and then directly from undici's dispatcher to the response.
  * @fastify/http-proxy would parse URL, headers and retries again, which costs a third of the CPU
- * time of a small request (bench/README.md).
+ * time of a small request (bench/reasons.md).
  */
 export class RequestForwarder {
   readonly #deps: RequestForwarderDeps
