@@ -14,6 +14,7 @@ import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib'
 import { hasChangedInputs, writeInputs } from './packaging/build-inputs.js'
+import { requiredBuiltins } from './packaging/required-builtins.js'
 
 const root = dirname(fileURLToPath(import.meta.url))
 const ifStale = process.argv.includes('--if-stale')
@@ -137,6 +138,9 @@ const adaptedPackages = {
     ),
 }
 
+/** Lets esbuild drop the unused two thirds of zod, mostly translations. It keeps all that the named export `z` contains. */
+const withUsedZod = (text) => text.replace("import { z } from 'zod'", "import * as z from 'zod'")
+
 /** Gives each bundled module the URL that it would have as a file of its own, so that it finds the files beside it. */
 const ownPlaces = {
   name: 'own-places',
@@ -145,7 +149,7 @@ const ownPlaces = {
       const place = `./${relative(join(root, 'src'), path).replace(/ts$/, 'js')}`
       const here = `new URL(${JSON.stringify(place)}, import.meta.url).href`
       const text = readFileSync(path, 'utf8')
-      return { contents: text.replaceAll('import.meta.url', here), loader: 'ts' }
+      return { contents: withUsedZod(text).replaceAll('import.meta.url', here), loader: 'ts' }
     }),
 }
 
@@ -193,6 +197,7 @@ const parts = [
       ...filesBelow('cluster'),
       ...filesBelow('src').filter((file) => !file.startsWith('src/web/')),
       'packaging/runtime.js',
+      'packaging/required-builtins.js',
       ...shared,
     ],
     stamp: 'dist/.server-built',
@@ -225,7 +230,7 @@ const parts = [
         splitting: true,
         format: 'esm',
         external: unbundled,
-        plugins: [ownPlaces, adaptedPackages],
+        plugins: [ownPlaces, adaptedPackages, requiredBuiltins],
         loader: { '.wasm': 'binary' },
         // CommonJS packages load Node's own modules with `require`.
         banner: {
