@@ -1,8 +1,8 @@
 import { z } from 'zod'
 import { tryJson } from '../../system/fallbacks.ts'
 import { CommandFailure } from '../failure.ts'
-import { serverEvents, type ServerEvent } from '../../system/server-events.ts'
-import type { Sent } from './transport.ts'
+import { parseServerEvents, type ServerEvent } from '../../system/server-events.ts'
+import { type Fetch, fetchAlong, type ServerResponse } from './route-fetch.ts'
 
 /** The longest time for a response, in ms. With it, a command whose server hangs ends within 10 s. */
 const ANSWER_MS = 8000
@@ -21,7 +21,7 @@ export class ApiClient {
   readonly #headers: Readonly<Record<string, string>>
   readonly #responseMs: number
   readonly #silenceMs: number
-  readonly #send: (url: URL, sent: Sent) => Promise<Response>
+  readonly #send: Fetch
 
   /**
    * Every request has `headers`, which identify the user. If the server at `address` does not respond, requests go to one
@@ -34,9 +34,9 @@ export class ApiClient {
     readonly headers: Readonly<Record<string, string>>
     readonly answerMs?: number
     readonly silenceMs?: number
-    readonly fetch?: (url: URL, sent: Sent) => Promise<Response>
+    readonly fetch?: Fetch
   }) {
-    this.#send = options.fetch ?? ((url, sent) => fetch(url, { ...sent, redirect: 'manual' }))
+    this.#send = options.fetch ?? fetchAlong({ address: options.address, isDirect: true }, {})
     this.#addresses = [options.address, ...(options.others ?? [])]
     this.#headers = options.headers
     this.#responseMs = options.answerMs ?? ANSWER_MS
@@ -66,7 +66,7 @@ export class ApiClient {
     headers: Readonly<Record<string, string>> = {},
   ): Promise<unknown> {
     const { response, text } = await this.#requestWhole(method, path, { body, headers })
-    if (!response.ok) throw this.#failure(response, text)
+    if (!isOk(response)) throw this.#failure(response, text)
     return text === '' ? null : tryJson(text)
   }
 
@@ -80,8 +80,9 @@ export class ApiClient {
       silence.begin(this.#responseMs)
       const all = AbortSignal.any([signal, silence.signal])
       const response = await this.#fetch('GET', path, { signal: all })
-      if (!response.ok) throw this.#failure(response, await response.text())
-      for await (const event of serverEvents(response, () => silence.begin(this.#silenceMs))) {
+      const body = this.#read(response, all)
+      if (!isOk(response)) throw this.#failure(response, await readText(body))
+      for await (const event of parseServerEvents(body, () => silence.begin(this.#silenceMs))) {
         // The caller may take any time, for example because its own output is blocked.
         silence.pause()
         yield event
@@ -97,7 +98,7 @@ export class ApiClient {
     const { response, text } = await this.#requestWhole('GET', path, {
       headers: { origin: this.address },
     })
-    return { status: response.status, location: response.headers.get('location'), text }
+    return { status: response.status, location: response.location ?? null, text }
   }
 
   /** Sends a request and reads its whole response in time. */
@@ -105,15 +106,28 @@ export class ApiClient {
     method: string,
     path: string,
     content: Pick<Content, 'body' | 'headers'>,
-  ): Promise<{ readonly response: Response; readonly text: string }> {
+  ): Promise<{ readonly response: ServerResponse; readonly text: string }> {
     const answer = new Deadline((ms) => this.#silent(ms, path === SIGN_IN ? 'GET' : method))
     try {
       answer.begin(this.#responseMs)
       const response = await this.#fetch(method, path, { ...content, signal: answer.signal })
-      return { response, text: await response.text() }
+      return { response, text: await readText(this.#read(response, answer.signal)) }
     } finally {
       answer.close()
     }
+  }
+
+  /** Yields the body of a response. Throws the abort reason of `signal`, or a CommandFailure if the connection breaks. */
+  async *#read({ body }: ServerResponse, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+    try {
+      yield* body
+    } catch (error) {
+      signal.throwIfAborted()
+      const message = `The connection to ${this.address} broke during a response.`
+      throw new CommandFailure('NOT_RUNNING', message, { cause: error })
+    }
+    // A response without a length seems complete if it is aborted.
+    signal.throwIfAborted()
   }
 
   #silent(ms: number, method = 'GET'): CommandFailure {
@@ -124,7 +138,7 @@ export class ApiClient {
     )
   }
 
-  #failure({ status }: Response, text: string): CommandFailure {
+  #failure({ status }: ServerResponse, text: string): CommandFailure {
     const failure = failureBody.safeParse(text === '' ? null : tryJson(text))
     if (failure.success) {
       const { code, message } = failure.data.error
@@ -139,13 +153,13 @@ export class ApiClient {
   /** Signs in with the token of a one-time link. Returns a client for that user, which keeps its cookie only in memory. */
   async signIn(token: string): Promise<ApiClient> {
     const { response, text } = await this.#requestWhole('POST', SIGN_IN, { body: { token } })
-    const cookie = response.headers.getSetCookie()[0]?.split(';')[0]
-    const failure = response.ok ? undefined : failureBody.safeParse(tryJson(text))
+    const cookie = response.cookies[0]?.split(';')[0]
+    const failure = isOk(response) ? undefined : failureBody.safeParse(tryJson(text))
     if (failure?.success) {
       const { code, message } = failure.data.error
       throw new CommandFailure(code, message)
     }
-    if (!response.ok || cookie === undefined) {
+    if (!isOk(response) || cookie === undefined) {
       throw new CommandFailure('SIGN_IN_FAILED', `${this.address} does not accept the sign-in.`)
     }
     return new ApiClient({
@@ -153,6 +167,7 @@ export class ApiClient {
       headers: { ...this.#headers, cookie },
       answerMs: this.#responseMs,
       silenceMs: this.#silenceMs,
+      fetch: this.#send,
     })
   }
 
@@ -173,7 +188,7 @@ export class ApiClient {
     try {
       const sent = { method: 'GET', headers: {}, signal: AbortSignal.timeout(REACH_MS) }
       const response = await this.#send(new URL('/health', address), sent)
-      await response.text()
+      await readText(response.body)
       return response.status < 500
     } catch {
       return false
@@ -184,7 +199,7 @@ export class ApiClient {
     method: string,
     path: string,
     { body, headers, signal }: Content,
-  ): Promise<Response> {
+  ): Promise<ServerResponse> {
     // A URL would take them for steps in the path, and so ask for something else.
     if (/\/\.\.?(\/|$)/.test(path.split('?', 1)[0] ?? '')) {
       throw new CommandFailure('NOT_FOUND', 'Nothing has the id or name "." or "..".')
@@ -211,6 +226,14 @@ export class ApiClient {
       )
     }
   }
+}
+
+function isOk({ status }: ServerResponse): boolean {
+  return status >= 200 && status < 300
+}
+
+async function readText(body: ServerResponse['body']): Promise<string> {
+  return Buffer.concat(await Array.fromAsync(body)).toString()
 }
 
 interface Content {

@@ -95,7 +95,7 @@ export function namedAtelier(environment: NodeJS.ProcessEnv): NamedAtelier | und
       'ATELIER_ADDRESS is not a valid server address; use the form https://atelier.example.org or http://127.0.0.1:8787',
     )
   }
-  // fetch would quote the token in its error if a header cannot contain it.
+  // Through a proxy, fetch would quote the token in its error if a header cannot contain it.
   if (!/^[\x21-\x7e]+$/.test(token)) {
     throw new CommandFailure(
       'ENVIRONMENT',

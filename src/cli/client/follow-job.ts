@@ -37,7 +37,7 @@ export async function followJob(parts: JobFollower): Promise<void> {
     try {
       if (await followOnce(parts, place)) return
     } catch (error) {
-      if (parts.signal.aborted || !(isPassing(error) || isBroken(error))) throw error
+      if (parts.signal.aborted || !isPassing(error)) throw error
       if (await parts.givesUp(error)) return
     }
     await delay(AGAIN_MS, undefined, { signal: parts.signal })
@@ -71,9 +71,4 @@ async function followOnce(
     if (place.at >= last) return true
   }
   return false
-}
-
-/** Returns whether fetch threw this error because the body of a response broke off. */
-function isBroken(error: unknown): boolean {
-  return error instanceof TypeError
 }

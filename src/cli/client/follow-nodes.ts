@@ -2,7 +2,6 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import type { NodeFacts } from '../../gateway/nginx.ts'
 import { ApiClient } from './api-client.ts'
-import { fetchAlong } from './route-fetch.ts'
 import { CommandFailure } from '../failure.ts'
 
 /** Nodes send an event every 2 s, so a node that is silent for this long hangs. */
@@ -83,7 +82,6 @@ async function* nodesBy(
     address,
     headers: { authorization: `Bearer ${token}` },
     silenceMs: SILENCE_MS,
-    fetch: fetchAlong({ address, isDirect: true }, {}),
   })
   for await (const { event, data } of client.events('/api/v1/nodes/events', signal)) {
     if (event === 'nodes') yield nodesEvent.parse(JSON.parse(data)).items

@@ -1,12 +1,14 @@
 // Requests through the user's proxy and with the site's authorities, neither of which Node's `fetch` can do.
-import { type Agent, type IncomingMessage, request } from 'node:http'
-import { checkServerIdentity, createSecureContext, type SecureContext } from 'node:tls'
+import http, { type Agent, type IncomingMessage } from 'node:http'
+import type { PeerCertificate, SecureContext } from 'node:tls'
 import { errorMessage, systemCode } from '../../errors.ts'
 import { CommandFailure } from '../failure.ts'
 import type { Route } from './login.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import { findProxy } from '../../system/proxy-variables.ts'
-import { trustedCertificates, trustedContext } from '../../system/trusted-certificates.ts'
+
+/** How long an idle connection stays open, in ms. It is shorter than the limits of common servers. */
+const IDLE_MS = 4000
 
 const UNKNOWN_AUTHORITY = /^(UNABLE_TO_(VERIFY_LEAF|GET_ISSUER)|.*SELF_SIGNED)/
 
@@ -36,7 +38,9 @@ export function proxyOf(
 }
 
 /** Returns the authorities of this system together with those of the route. */
-export function trustOf({ authorities }: Route): SecureContext {
+export async function trustOf({ authorities }: Route): Promise<SecureContext> {
+  const { createSecureContext } = await import('node:tls')
+  const { trustedCertificates, trustedContext } = await import('../../system/trusted-certificates.ts')
   if (authorities === undefined) return trustedContext()
   return createSecureContext({ ca: [...trustedCertificates(), authorities] })
 }
@@ -48,26 +52,38 @@ export async function createTransport(
 ): Promise<Transport> {
   const proxy = proxyOf(route, environment)
   const { protocol, hostname } = new URL(route.address)
-  const trust = [protocol, proxy?.protocol].includes('https:') && { secureContext: trustOf(route) }
+  const trust = [protocol, proxy?.protocol].includes('https:') && { secureContext: await trustOf(route) }
   if (proxy === undefined) return { ...trust }
   if (!proxy.protocol.startsWith('http')) {
     const message = `SSH needs an HTTP proxy, but ${proxy.host} is a SOCKS proxy. Set HTTPS_PROXY to an HTTP proxy, or add ${hostname} to NO_PROXY.`
     throw new CommandFailure('ENVIRONMENT', message)
   }
   const { HttpsProxyAgent } = await import('https-proxy-agent')
+  const { checkServerIdentity } = await import('node:tls')
   // If the server has an IP address, the agent would compare its certificate with the name of the proxy.
-  const identity: { checkServerIdentity: typeof checkServerIdentity } = {
-    checkServerIdentity: (_, peer) => checkServerIdentity(hostname.replace(/[[\]]/g, ''), peer),
+  const identity = {
+    checkServerIdentity: (_: string, peer: PeerCertificate) => checkServerIdentity(hostname.replace(/[[\]]/g, ''), peer),
   }
   return { ...trust, ...identity, agent: new HttpsProxyAgent(proxy, { ...trust }) }
+}
+
+/** Returns a transport without a proxy, which keeps its connections open between requests. */
+export async function directTransport(route: Route, { protocol }: URL): Promise<Transport> {
+  const options = { keepAlive: true, timeout: IDLE_MS }
+  if (protocol === 'http:') return { agent: new http.Agent(options) }
+  const https = await import('node:https')
+  return { agent: new https.Agent(options), secureContext: await trustOf(route) }
 }
 
 /** Sends a request, and returns the response without following a redirect. */
 export async function send(transport: Transport, url: URL, sent: Sent): Promise<IncomingMessage> {
   const { body, ...options } = sent
-  const start = url.protocol === 'https:' ? (await import('node:https')).request : request
+  const { request } = url.protocol === 'https:' ? await import('node:https') : http
+  // Node adds no length to the body of a DELETE.
+  const length = body !== undefined && { 'content-length': Buffer.byteLength(body) }
+  const headers = { ...options.headers, ...length }
   return new Promise((resolve, reject) => {
-    start(url, { ...transport, ...options }, resolve)
+    request(url, { ...transport, ...options, headers }, resolve)
       .on('error', reject)
       .end(body)
   })
