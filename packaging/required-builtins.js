@@ -20,7 +20,9 @@ export const requiredBuiltins = {
         const text = readFileSync(file, 'utf8')
         // Like imports, they come before all other code.
         const calls = Array.from(text.matchAll(MARKED_IMPORT), toRequire).join('')
-        const changed = text.replaceAll(MARKED_IMPORT, '').replace(banner.js, () => banner.js + calls)
+        const changed = text
+          .replaceAll(MARKED_IMPORT, '')
+          .replace(banner.js, () => banner.js + calls)
         if (changed.includes(MARK)) throw new Error(`${output} has an import of an unknown form`)
         writeFileSync(file, changed)
       }
@@ -31,5 +33,7 @@ export const requiredBuiltins = {
 /** Converts an import of the form `name`, `* as name`, `{ a, b as c }` or `name, { a }`. */
 function toRequire([, clause = '', module]) {
   const bindings = clause.match(/\{[^}]*\}|[\w$]+(?=,|$)/g) ?? []
-  return bindings.map((names) => `\nconst ${names.replaceAll(' as ', ': ')} = require("${module}");`).join('')
+  return bindings
+    .map((names) => `\nconst ${names.replaceAll(' as ', ': ')} = require("${module}");`)
+    .join('')
 }

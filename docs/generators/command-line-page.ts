@@ -19,10 +19,10 @@ This page shows the output of \`--help\` for every command.
 The help of a command explains these options too. On this page, each command only names those that it has.`
 
 /** Returns the page docs/reference/command-line.md, with the help of every command. */
-export function commandLinePage(): string {
+export async function commandLinePage(): Promise<string> {
   const printed: string[] = []
   const common = apiCommand('common', { summary: '', description: '', examples: [] })
-  const sections = commandsOf(atelierProgram(helpContext(printed))).map((command) => {
+  const sections = commandsOf(await atelierProgram(helpContext(printed))).map((command) => {
     const shared = command.options.filter((option) =>
       common.options.some((each) => isSame(option, each)),
     )

@@ -9,4 +9,4 @@ export const PAGES = {
   'reference/configuration.md': configurationPage,
   'reference/metrics.md': metricsPage,
   '../helm/atelier/values.schema.json': chartSchema,
-} as const satisfies Record<string, () => string>
+} as const satisfies Record<string, () => Promise<string> | string>

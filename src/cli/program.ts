@@ -1,39 +1,6 @@
 import { Command } from 'commander'
-import { appCommand } from './commands/install/app-command.ts'
-import { auditCommand } from './commands/operate/audit-command.ts'
-import { backupCommand, restoreCommand } from './commands/operate/backup-command.ts'
-import { clusterCommand } from './commands/install/cluster-command.ts'
-import { completionCommand } from './commands/users/completion-command.ts'
-import { configCommand } from './commands/install/config-command.ts'
+import { COMMAND_GROUPS, OWN_UMASK_COMMANDS } from './command-groups.ts'
 import type { CliContext } from './context.ts'
-import { credentialCommand } from './commands/users/credential-command.ts'
-import { secretCommand } from './commands/users/secret-command.ts'
-import { doctorCommand } from './commands/operate/doctor-command.ts'
-import { ideCommand } from './commands/install/ide-command.ts'
-import { imageCommand } from './commands/install/image-command.ts'
-import { jobCommand } from './commands/users/job-command.ts'
-import { launcherCommand } from './commands/services/launcher-command.ts'
-import { nginxCommand } from './commands/services/nginx-command.ts'
-import { mailCommand } from './commands/install/mail-command.ts'
-import { metricsCommand } from './commands/operate/metrics-command.ts'
-import { nodeCommand } from './commands/operate/node-command.ts'
-import { noticeCommand } from './commands/operate/notice-command.ts'
-import { pamCommand } from './commands/install/pam-command.ts'
-import { pluginCommand } from './commands/services/plugin-command.ts'
-import { publicationCommand } from './commands/users/publication-command.ts'
-import { publishCommand } from './commands/users/publish-command.ts'
-import { scheduleCommand } from './commands/users/schedule-command.ts'
-import { sessionCommand } from './commands/users/session-command.ts'
-import { setupCommand } from './commands/install/setup-command.ts'
-import { signInCommand } from './commands/operate/sign-in-command.ts'
-import { startCommand } from './commands/install/start-command.ts'
-import { teamCommand } from './commands/users/team-command.ts'
-import { tokenCommand } from './commands/users/token-command.ts'
-import { usageCommand } from './commands/operate/usage-command.ts'
-import { userCommand } from './commands/operate/user-command.ts'
-import { versionsCommand } from './commands/users/versions-command.ts'
-import { loginCommands } from './commands/users/login-command.ts'
-import { sshCommands } from './commands/users/ssh-command.ts'
 import { withOwnUmask } from './own-umask.ts'
 import { withCommands } from './run-program.ts'
 import { withHint } from './usage-hints.ts'
@@ -65,61 +32,24 @@ The manual is below /manual/ of every server. Its files are in docs/ of Atelier'
 
 Exit codes: 0 success, 1 failure, 2 invalid command line.`
 
-/** Returns the command line of Atelier: every command with its help. */
-export function atelierProgram(context: CliContext): Command {
+/** Returns the command line of Atelier. If `firstWord` names a command, it has only that command, and else all of them. */
+export async function atelierProgram(context: CliContext, firstWord?: string): Promise<Command> {
   const program = new Command('atelier')
     .description(
       'An open workbench: RStudio, Jupyter and VS Code sessions and jobs in the browser.',
     )
     .version(context.version)
     .addHelpText('after', WORDS)
-  const own = (command: Command) => withOwnUmask(command, context)
-  const groups = {
-    'For users:': [
-      sessionCommand(context),
-      jobCommand(context),
-      scheduleCommand(context),
-      publishCommand(context),
-      publicationCommand(context),
-      teamCommand(context),
-      secretCommand(context),
-      credentialCommand(context),
-      versionsCommand(context),
-      tokenCommand(context),
-      completionCommand(context, () => program),
-    ],
-    'For users on their own computer:': [...loginCommands(context), ...sshCommands(context)],
-    'For administrators, to install:': [
-      own(setupCommand(context)),
-      own(startCommand(context)),
-      configCommand(context),
-      ideCommand(context),
-      imageCommand(context),
-      own(appCommand(context)),
-      own(pamCommand(context)),
-      mailCommand(context),
-      own(clusterCommand(context)),
-    ],
-    'For administrators, to operate:': [
-      own(doctorCommand(context)),
-      own(nodeCommand(context)),
-      userCommand(context),
-      signInCommand(context),
-      noticeCommand(context),
-      usageCommand(context),
-      auditCommand(context),
-      metricsCommand(context),
-      own(backupCommand(context)),
-      own(restoreCommand(context)),
-    ],
-    'For services, which systemd or Atelier starts:': [
-      own(launcherCommand(context)),
-      own(nginxCommand(context)),
-      own(pluginCommand(context)),
-    ],
-  }
-  const commands = Object.entries(groups).flatMap(([heading, members]) =>
-    members.map((command) => command.helpGroup(heading)),
+  const all = Object.entries(COMMAND_GROUPS).flatMap(([heading, group]) =>
+    Object.entries(group).map(([name, load]) => ({ heading, name, load })),
+  )
+  const named = all.filter(({ name }) => name === firstWord)
+  const commands = await Promise.all(
+    (named.length > 0 ? named : all).map(async ({ heading, name, load }) => {
+      const create = await load()
+      const command = create(context, () => atelierProgram(context)).helpGroup(heading)
+      return OWN_UMASK_COMMANDS.has(name) ? withOwnUmask(command, context) : command
+    }),
   )
   program.commandsGroup('For users:').helpCommand(true)
   return withCommands(program, commands, context, withHint)

@@ -4,8 +4,9 @@ import { atelierProgram } from './program.ts'
 import { runProgram } from './run-program.ts'
 
 /** Runs a command of the whole package, and returns its exit code. */
-export function runCommand(context: CliContext, args: readonly string[]): Promise<number> {
-  return runProgram(atelierProgram(context).addHelpText('afterAll', howToType), context, args)
+export async function runCommand(context: CliContext, args: readonly string[]): Promise<number> {
+  const program = await atelierProgram(context, args[0])
+  return runProgram(program.addHelpText('afterAll', howToType), context, args)
 }
 
 /** Returns the end of each help text if the command `atelier` of the examples does not exist here. */

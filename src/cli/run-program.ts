@@ -5,7 +5,7 @@ import { asFailure, CommandFailure, EXIT, ExitWith, describeError } from './fail
 import { nameFlags } from './name-flags.ts'
 
 /** Improves commander's message about an invalid command line. */
-type Hint = (command: Command, said: string) => string
+type Hint = (command: Command, said: string) => Promise<string> | string
 
 /** Adds commands to a program, and makes all of them print through the context and throw their errors. */
 export function withCommands(
@@ -27,7 +27,7 @@ export function withCommands(
     command.exitOverride((error) => {
       throw error.code.startsWith('commander.help') || error.code === 'commander.version'
         ? error
-        : new UsageError(command, error, withHint)
+        : new InvalidUsage(command, error, withHint)
     })
     command.commands.forEach(throughContext)
   }
@@ -47,25 +47,42 @@ export async function runProgram(
     await program.parseAsync(args, { from: 'user' })
     return EXIT.ok
   } catch (error) {
-    return reportFailure(withFlags(error, command), stderr, args.includes('--json'))
+    const failure =
+      error instanceof InvalidUsage ? await error.explain() : withFlags(error, command)
+    return reportFailure(failure, stderr, args.includes('--json'))
   }
 }
 
 /** Returns an error of the API with flags instead of the fields of the request. */
 function withFlags(error: unknown, command: Command): unknown {
-  if (!(error instanceof CommandFailure) || error instanceof UsageError) return error
+  if (!(error instanceof CommandFailure)) return error
   return new CommandFailure(error.code, nameFlags(error, command))
 }
 
 class UsageError extends CommandFailure {
-  constructor(command: Command, error: CommanderError, withHint: Hint) {
-    const said = error.message.replace(/^error: |\.$/g, '').replaceAll('\n', ' ')
-    const help = `${pathOf(command)} --help`.replace(/^atelier /, '')
-    super(
-      'USAGE',
-      `${dashesHint(command, said) ?? withHint(command, said)}. See: ${ownCommand(help)}`,
-    )
+  constructor(message: string) {
+    super('USAGE', message)
     this.name = 'UsageError'
+  }
+}
+
+/** Commander's refusal of a command line. Its hint comes later, because commander cannot wait for it. */
+class InvalidUsage extends Error {
+  readonly #command: Command
+  readonly #withHint: Hint
+
+  constructor(command: Command, error: CommanderError, withHint: Hint) {
+    super(error.message.replace(/^error: |\.$/g, '').replaceAll('\n', ' '))
+    this.name = 'InvalidUsage'
+    this.#command = command
+    this.#withHint = withHint
+  }
+
+  async explain(): Promise<UsageError> {
+    const command = this.#command
+    const help = `${pathOf(command)} --help`.replace(/^atelier /, '')
+    const hint = dashesHint(command, this.message) ?? (await this.#withHint(command, this.message))
+    return new UsageError(`${hint}. See: ${ownCommand(help)}`)
   }
 }
 

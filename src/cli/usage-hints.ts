@@ -1,5 +1,4 @@
 import type { Command } from 'commander'
-import { configKeys } from '../config/keys.ts'
 import { ownCommand } from '../system/own-command.ts'
 
 /** Commands that other programs have, and how to do the same here. */
@@ -14,14 +13,14 @@ const OTHER_WAYS: Readonly<Record<string, () => string>> = {
 }
 
 /** Improves commander's message about an invalid command line: it says how to do what the user probably wanted. */
-export function withHint(command: Command, said: string): string {
+export async function withHint(command: Command, said: string): Promise<string> {
   const [, unknown = ''] = /^unknown command '([^']+)'/.exec(said) ?? []
   const isTop = command.parent === null
   if (isTop && Object.hasOwn(OTHER_WAYS, unknown)) {
     return `unknown command '${unknown}'. ${OTHER_WAYS[unknown]?.()}`.replace(/\.$/, '')
   }
   const [, flag] = /^unknown option '--([\w-]+)/.exec(said) ?? []
-  const key = flag === undefined ? undefined : keyNamed(flag.replaceAll('-', '_'))
+  const key = flag === undefined ? undefined : await keyNamed(flag.replaceAll('-', '_'))
   if (key !== undefined && command.options.some(({ long }) => long === '--set')) {
     return `unknown option '--${flag}'. To set it in the configuration, add: --set ${key}=VALUE`
   }
@@ -31,6 +30,7 @@ export function withHint(command: Command, said: string): string {
   )
 }
 
-function keyNamed(name: string): string | undefined {
+async function keyNamed(name: string): Promise<string | undefined> {
+  const { configKeys } = await import('../config/keys.ts')
   return configKeys().find((each) => !each.named && each.key === name)?.name
 }

@@ -28,7 +28,7 @@ const PRINTS_NO_ANSWER = [
 ]
 
 t.test('the help of every command has a description and valid examples', async (t) => {
-  for (const command of leaves(atelierProgram(testContext()))) {
+  for (const command of leaves(await atelierProgram(testContext()))) {
     const path = pathOf(command)
     const { code, stdout } = await run(...path.split(' ').slice(1), '--help')
     t.equal(code, 0, path)
@@ -54,13 +54,12 @@ t.test('the help lists each command under the readers who need it', async (t) =>
   t.match(stdout, /For users:\n {2}session [^]*For administrators, to operate:\n {2}doctor /)
 })
 
-t.test('every command that prints a result has the option --json', (t) => {
-  for (const command of leaves(atelierProgram(testContext()))) {
+t.test('every command that prints a result has the option --json', async (t) => {
+  for (const command of leaves(await atelierProgram(testContext()))) {
     const path = pathOf(command)
     const hasJson = command.options.some(({ long }) => long === '--json')
     t.equal(hasJson, !PRINTS_NO_ANSWER.includes(path), path)
   }
-  t.end()
 })
 
 t.test('an invalid command line prints one error line and exits with code 2', async (t) => {

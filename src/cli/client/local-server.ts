@@ -1,7 +1,6 @@
 // How commands reach the server on their own machine. The client for laptops has laptop/no-local-server.ts instead.
 import type { Command } from 'commander'
-import { createLog } from '../../log.ts'
-import { type ConfigOptions, readConfig, withConfig } from '../options/config-options.ts'
+import { type ConfigOptions, withConfig } from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'
 import { databaseInTime } from '../database-in-time.ts'
 import { type UserOption, withUser } from '../options/user-option.ts'
@@ -21,6 +20,7 @@ export async function connectLocally(
   context: CliContext,
   options: LocalOptions,
 ): Promise<ApiClient> {
+  const { readConfig } = await import('../options/read-config.ts')
   const { localClient } = await import('./local-client.ts')
   const { SUDO_USER: caller } = context.environment
   return localClient(readConfig(context, options), {
@@ -35,6 +35,8 @@ export async function localAddressOf(
   options: LocalOptions,
   session: OwnSession,
 ): Promise<string> {
+  const { createLog } = await import('../../log.ts')
+  const { readConfig } = await import('../options/read-config.ts')
   const { newSignInLink } = await import('../../supervisor/sign-in-link.ts')
   const { localInstance, signsInByLinks } = await import('../../supervisor/local-instance.ts')
   const { publicAddress } = await import('../../supervisor/public-address.ts')

@@ -61,7 +61,10 @@ function fetchThroughProxy(route: Route, proxy: URL): Fetch {
       )
     }
     try {
-      const { status, headers, body } = await fetchThrough(dispatcher, url, { ...sent, redirect: 'manual' })
+      const { status, headers, body } = await fetchThrough(dispatcher, url, {
+        ...sent,
+        redirect: 'manual',
+      })
       const location = headers.get('location') ?? undefined
       return { status, location, cookies: headers.getSetCookie(), body: body ?? [] }
     } catch (error) {

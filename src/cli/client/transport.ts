@@ -40,7 +40,8 @@ export function proxyOf(
 /** Returns the authorities of this system together with those of the route. */
 export async function trustOf({ authorities }: Route): Promise<SecureContext> {
   const { createSecureContext } = await import('node:tls')
-  const { trustedCertificates, trustedContext } = await import('../../system/trusted-certificates.ts')
+  const { trustedCertificates, trustedContext } =
+    await import('../../system/trusted-certificates.ts')
   if (authorities === undefined) return trustedContext()
   return createSecureContext({ ca: [...trustedCertificates(), authorities] })
 }
@@ -52,7 +53,9 @@ export async function createTransport(
 ): Promise<Transport> {
   const proxy = proxyOf(route, environment)
   const { protocol, hostname } = new URL(route.address)
-  const trust = [protocol, proxy?.protocol].includes('https:') && { secureContext: await trustOf(route) }
+  const trust = [protocol, proxy?.protocol].includes('https:') && {
+    secureContext: await trustOf(route),
+  }
   if (proxy === undefined) return { ...trust }
   if (!proxy.protocol.startsWith('http')) {
     const message = `SSH needs an HTTP proxy, but ${proxy.host} is a SOCKS proxy. Set HTTPS_PROXY to an HTTP proxy, or add ${hostname} to NO_PROXY.`
@@ -62,7 +65,8 @@ export async function createTransport(
   const { checkServerIdentity } = await import('node:tls')
   // If the server has an IP address, the agent would compare its certificate with the name of the proxy.
   const identity = {
-    checkServerIdentity: (_: string, peer: PeerCertificate) => checkServerIdentity(hostname.replace(/[[\]]/g, ''), peer),
+    checkServerIdentity: (_: string, peer: PeerCertificate) =>
+      checkServerIdentity(hostname.replace(/[[\]]/g, ''), peer),
   }
   return { ...trust, ...identity, agent: new HttpsProxyAgent(proxy, { ...trust }) }
 }

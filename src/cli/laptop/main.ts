@@ -2,9 +2,9 @@
 import { homedir, userInfo } from 'node:os'
 import { Command } from 'commander'
 import { jobCommand } from '../commands/users/job-command.ts'
-import { loginCommands } from '../commands/users/login-command.ts'
+import { loginCommand, logoutCommand } from '../commands/users/login-command.ts'
 import { sessionCommand } from '../commands/users/session-command.ts'
-import { sshCommands } from '../commands/users/ssh-command.ts'
+import { sshCommand, sshConfigCommand } from '../commands/users/ssh-command.ts'
 import type { CliContext } from '../context.ts'
 import { runProgram, withCommands } from '../run-program.ts'
 
@@ -37,11 +37,13 @@ const program = new Command('atelier')
   .description('Your sessions and jobs on an Atelier server. Begin with: atelier login URL')
   .version(context.version)
 const commands = [
-  ...loginCommands(context),
-  sessionCommand(context),
-  jobCommand(context),
-  ...sshCommands(context),
-]
+  loginCommand,
+  logoutCommand,
+  sessionCommand,
+  jobCommand,
+  sshCommand,
+  sshConfigCommand,
+].map((create) => create(context))
 void runProgram(withCommands(program, commands, context), context, process.argv.slice(2)).then(
   (exitCode) => process.exit(exitCode),
 )

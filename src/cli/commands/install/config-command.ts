@@ -3,12 +3,8 @@ import { exampleConfig } from '../../../config/example.ts'
 import { type ConfigKey, configKeys, namedTable, valueOf } from '../../../config/keys.ts'
 import type { Config } from '../../../config.ts'
 import { formatCount } from '../../../system/formats/format-count.ts'
-import {
-  configFile,
-  readConfig,
-  withConfig,
-  type ConfigOptions,
-} from '../../options/config-options.ts'
+import { configFile, withConfig, type ConfigOptions } from '../../options/config-options.ts'
+import { readConfig } from '../../options/read-config.ts'
 import type { CliContext } from '../../context.ts'
 import { describe, withJson, type JsonOption } from '../../describe.ts'
 import { print } from '../../print.ts'

@@ -4,7 +4,8 @@ import { MAIL_ADDRESS } from '../../../system/formats/mail-address.ts'
 import type { CliContext } from '../../context.ts'
 import { describe, type JsonOption, withJson } from '../../describe.ts'
 import { CommandFailure } from '../../failure.ts'
-import { type ConfigOptions, readConfig, withConfig } from '../../options/config-options.ts'
+import { type ConfigOptions, withConfig } from '../../options/config-options.ts'
+import { readConfig } from '../../options/read-config.ts'
 import { print } from '../../print.ts'
 
 export function mailCommand(context: CliContext): Command {

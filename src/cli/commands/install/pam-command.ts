@@ -1,5 +1,6 @@
 import { Command } from 'commander'
-import { readConfig, withConfig, type ConfigOptions } from '../../options/config-options.ts'
+import { withConfig, type ConfigOptions } from '../../options/config-options.ts'
+import { readConfig } from '../../options/read-config.ts'
 import type { CliContext } from '../../context.ts'
 import { describe, withJson, type JsonOption } from '../../describe.ts'
 

@@ -6,12 +6,8 @@ import { formatCount } from '../../../system/formats/format-count.ts'
 import { formatTime } from '../../../system/formats/format-time.ts'
 import { createLog } from '../../../log.ts'
 import type { BackupContext } from '../../../supervisor/backup.ts'
-import {
-  configFile,
-  readConfig,
-  withConfig,
-  type ConfigOptions,
-} from '../../options/config-options.ts'
+import { configFile, withConfig, type ConfigOptions } from '../../options/config-options.ts'
+import { readConfig } from '../../options/read-config.ts'
 import type { CliContext } from '../../context.ts'
 import { parseCount } from '../../options/parse-count.ts'
 import { describe, withJson, type JsonOption } from '../../describe.ts'

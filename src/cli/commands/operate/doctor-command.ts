@@ -4,12 +4,8 @@ import type { Check } from '../../../monitoring/doctor/check.ts'
 import type { Examined } from '../../../monitoring/doctor/examine.ts'
 import { createLog } from '../../../log.ts'
 import { ownCommand } from '../../../system/own-command.ts'
-import {
-  configFile,
-  readConfig,
-  withConfig,
-  type ConfigOptions,
-} from '../../options/config-options.ts'
+import { configFile, withConfig, type ConfigOptions } from '../../options/config-options.ts'
+import { readConfig } from '../../options/read-config.ts'
 import type { CliContext } from '../../context.ts'
 import { describe, withJson, type JsonOption } from '../../describe.ts'
 import { CommandFailure, EXIT, ExitWith } from '../../failure.ts'

@@ -7,7 +7,7 @@ import { describe } from '../../describe.ts'
 /** `atelier completion`. `program` returns the command line to complete, which includes this command. */
 export function completionCommand(
   { stdout }: Pick<CliContext, 'stdout'>,
-  program: () => Command,
+  program: () => Promise<Command>,
 ): Command {
   const command = describe(new Command('completion'), {
     summary: 'print a completion script for your shell',
@@ -24,9 +24,12 @@ export function completionCommand(
       ],
     ],
   })
-  return command.addArgument(new Argument('<shell>', 'your shell').choices(['bash'])).action(() => {
-    stdout.write(bashCompletion(program().name(), completable(program(), [])))
-  })
+  return command
+    .addArgument(new Argument('<shell>', 'your shell').choices(['bash']))
+    .action(async () => {
+      const root = await program()
+      stdout.write(bashCompletion(root.name(), completable(root, [])))
+    })
 }
 
 /** Returns the completions for a command and all its subcommands. */

@@ -31,8 +31,8 @@ interface LoginOptions {
   readonly withToken?: boolean
 }
 
-export function loginCommands(context: CliContext): readonly Command[] {
-  const login = describe(new Command('login'), {
+export function loginCommand(context: CliContext): Command {
+  return describe(new Command('login'), {
     summary: 'sign this computer in to a server',
     description: `Opens the server in your browser, where you allow this computer. The command then stores an API token for ${CLIENT_DAYS} days, which only you can read. The commands for sessions, jobs and SSH use that server from then on. Logins at other servers stay, with their host names. An earlier token for the same server is revoked. HTTPS_PROXY and NO_PROXY apply.`,
     examples: [
@@ -45,14 +45,16 @@ export function loginCommands(context: CliContext): readonly Command[] {
     .option('--no-browser', 'print an address for a browser elsewhere, and ask for its code')
     .option('--with-token', 'read an API token from standard input instead')
     .action((address: string, options: LoginOptions) => logIn(context, address, options))
-  const logout = describe(new Command('logout'), {
+}
+
+export function logoutCommand(context: CliContext): Command {
+  return describe(new Command('logout'), {
     summary: 'sign this computer out',
     description: 'Revokes the token of "atelier login", and removes it from this computer.',
     examples: [['atelier logout', 'also closes the SSH connections of this computer']],
   })
     .addOption(serverOption())
     .action((options: ServerOption) => logOut(context, options))
-  return [login, logout]
 }
 
 async function logIn(context: CliContext, address: string, options: LoginOptions): Promise<void> {
