@@ -66,8 +66,8 @@ interface JobsDeps {
   /** Throws BAD_REQUEST if the cluster would not send what a request asks for. */
   readonly checkNotify: (user: string, request: JobRequest) => Promise<void>
   readonly scripts: SubmittedScripts
-  /** Throws BAD_REQUEST or VERSION_UNUSABLE if the job would fail before its code runs. */
-  readonly requireRunnable: (user: string, request: JobRequest) => Promise<void>
+  /** Throws BAD_REQUEST or VERSION_UNUSABLE if the job would fail before its code runs. Returns the script if it has read it. */
+  readonly requireRunnable: (user: string, request: JobRequest) => Promise<Buffer | undefined>
   readonly predecessors: Pick<Predecessors, 'resolve' | 'remaining' | 'newest'>
   /** Throws BAD_REQUEST if no server can ever meet the request of a job. */
   readonly requireServer: (job: Pick<JobRequest, 'cluster' | 'options'>) => void
@@ -137,10 +137,11 @@ export class Jobs {
       await this.#deps.checkNotify(user, request)
     }
     // The run of a schedule has the programs that the schedule keeps, so only its job can check them.
-    const checking = by === 'user' && schedule === null && this.#deps.requireRunnable(user, request)
-    // Both start a program of the user. An error about the file itself comes first.
+    const isChecked = by === 'user' && schedule === null
+    const checking = isChecked ? this.#deps.requireRunnable(user, request) : undefined
+    // An error about the file itself comes first.
     const [taken, checked] = await Promise.allSettled([
-      this.#deps.scripts.take(request, by, wish.text),
+      this.#deps.scripts.take(request, by, wish.text ?? checking?.catch(() => undefined)),
       Promise.resolve(checking),
     ])
     if (taken.status === 'rejected') throw taken.reason

@@ -4,6 +4,8 @@ import { HelperUnavailable } from '../../sessions/helper/helper-error.ts'
 import type { Need } from '../../sessions/helper/next-helper-step.ts'
 
 const RETRY_INTERVAL_MS = 250
+/** How long to wait for `sent`, in ms. Its reader has other work, which may hang. */
+const SENT_MS = 3000
 
 /** Access to files with the permissions of a user. */
 export interface UserFiles {
@@ -32,6 +34,8 @@ interface WantedHead {
   readonly need: Need
   /** True to retry while the Launcher restarts. */
   readonly retries: boolean
+  /** The whole file, if another reader gets it. */
+  readonly sent?: Promise<Buffer | undefined> | undefined
 }
 
 /** Reads the first bytes of a script through its user's file server. Never throws. */
@@ -69,8 +73,12 @@ async function readOnce(files: UserFiles, wanted: WantedHead): Promise<Head> {
   }
 }
 
-async function read(files: UserFiles, { user, path, bytes, need }: WantedHead): Promise<Buffer> {
-  const small = await files.readSmall?.(user, path)
+async function read(
+  files: UserFiles,
+  { user, path, bytes, need, sent }: WantedHead,
+): Promise<Buffer> {
+  const shared = sent && (await Promise.race([sent, delay(SENT_MS, undefined, { ref: false })]))
+  const small = shared ?? (await files.readSmall?.(user, path))
   if (small !== undefined) return small.subarray(0, bytes)
   const ask = { path, range: `bytes=0-${bytes - 1}` }
   const chunks: Buffer[] = []

@@ -48,16 +48,20 @@ export class SubmittedScripts {
   }
 
   /**
-   * Stores the text of a request's script, and returns the changes of the job. `sent` is that text if the caller has read it.
+   * Stores the text of a request's script, and returns the changes of the job. `sent` is that text if the caller has read it,
+   * or a promise if the caller may be reading it.
+   *
    * Throws BAD_REQUEST with each directive that is refused, and if a user submits a missing file. Throws LAUNCHER_UNAVAILABLE
    * if a user's batch script would wait in Slurm without its directives.
    */
   async take(
     request: PlacedRequest,
     by: Submitter,
-    sent?: Buffer,
+    sent?: Buffer | Promise<Buffer | undefined>,
   ): Promise<Partial<BatchPlan['changes']> & Pick<WorkbenchJob, 'textDigest'>> {
-    const read: Head = sent ? { kind: 'read', head: sent } : await this.#read(request, by)
+    const read: Head = Buffer.isBuffer(sent)
+      ? { kind: 'read', head: sent }
+      : await this.#read(request, by, sent)
     const isBatchScript = request.kind === 'shell' && this.#isSlurm(request.cluster)
     if (read.kind === 'unknown' && read.isDown && isBatchScript && by === 'user') {
       throw new AtelierError(
@@ -78,7 +82,11 @@ export class SubmittedScripts {
     return { ...plan?.changes, ...(text && { textDigest: await this.#deps.texts.store(text) }) }
   }
 
-  async #read(request: PlacedRequest, by: Submitter): Promise<Head> {
+  async #read(
+    request: PlacedRequest,
+    by: Submitter,
+    sent?: Promise<Buffer | undefined>,
+  ): Promise<Head> {
     const { user, script, kind, cluster } = request
     const isNeeded = takesDirectives(request) && this.#isSlurm(cluster)
     // On an external cluster, each run of a schedule could start a helper that responds too late.
@@ -92,6 +100,7 @@ export class SubmittedScripts {
       patience: (this.#deps.patience ?? PATIENCE_MS)[isNeeded ? 'directives' : by],
       need: isNeeded ? 'work' : 'glance',
       retries: isNeeded,
+      sent,
     })
   }
 
