@@ -10,18 +10,13 @@ export async function* serverEvents({ body }: Response): AsyncGenerator<ServerEv
   if (body !== null) yield* parseServerEvents(chunksOf(body))
 }
 
-/**
- * Yields the events in a body as fast as the caller reads them. An incomplete event at the end is dropped. `onComment` is
- * for the comments with which the server keeps a quiet stream alive.
- */
+/** Yields the events in a body as fast as the caller reads them. An incomplete event at the end is dropped. */
 export async function* parseServerEvents(
   body: AsyncIterable<Uint8Array>,
-  onComment = () => {},
 ): AsyncGenerator<ServerEvent> {
   const events: ServerEvent[] = []
   const parser = createParser({
     onEvent: ({ event = 'message', data }) => events.push({ event, data }),
-    onComment,
   })
   const decoder = new TextDecoder()
   for await (const chunk of body) {

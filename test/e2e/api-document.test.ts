@@ -112,6 +112,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
       await untilState(of, 'Killed')
     }
     await call('readJobOutput', ofJob)
+    await call('readJobOutputFrames', ofJob)
     await call('readJobLines', { ...ofJob, query: '?from=0&count=10' })
     await call('searchJobOutput', { ...ofJob, query: '?text=runs' })
     await call('readJobUsage', ofJob)

@@ -70,11 +70,16 @@ export class ApiClient {
     return text === '' ? null : tryJson(text)
   }
 
+  /** Yields the events of a stream. Throws like `stream`. */
+  events(path: string, signal: AbortSignal): AsyncGenerator<ServerEvent> {
+    return parseServerEvents(this.stream(path, signal))
+  }
+
   /**
-   * Yields the events of a stream. Throws a CommandFailure with the API's own error or if the server falls silent, and
+   * Yields the body of a long response. Throws a CommandFailure with the API's own error or if the server falls silent, and
    * the abort reason of `signal`.
    */
-  async *events(path: string, signal: AbortSignal): AsyncGenerator<ServerEvent> {
+  async *stream(path: string, signal: AbortSignal): AsyncGenerator<Uint8Array> {
     const silence = new Deadline((ms) => this.#silent(ms))
     try {
       silence.begin(this.#responseMs)
@@ -82,10 +87,10 @@ export class ApiClient {
       const response = await this.#fetch('GET', path, { signal: all })
       const body = this.#read(response, all)
       if (!isOk(response)) throw this.#failure(response, await readText(body))
-      for await (const event of parseServerEvents(body, () => silence.begin(this.#silenceMs))) {
+      for await (const chunk of body) {
         // The caller may take any time, for example because its own output is blocked.
         silence.pause()
-        yield event
+        yield chunk
         silence.begin(this.#silenceMs)
       }
     } finally {

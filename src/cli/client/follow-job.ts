@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
+import { decodeFrames, piecesOf } from '../../jobs/output/output-frame.ts'
 import type { ApiClient } from './api-client.ts'
 import { isPassing } from './own-jobs.ts'
 
@@ -12,10 +13,12 @@ const outputEvent = z.object({
 const sizeEvent = z.object({ bytes: z.int(), complete: z.boolean() })
 
 interface JobFollower {
-  readonly client: Pick<ApiClient, 'events'>
+  readonly client: Pick<ApiClient, 'events' | 'stream'>
   readonly id: string
   /** The offset of the first byte to write. */
   readonly from: number
+  /** False for a job that was just submitted. */
+  readonly mayHaveOutput: boolean
   /** `now` stops after the output that exists at the start; `end` stops when the job ends. */
   readonly until: 'now' | 'end'
   /** Writes one piece, and resolves when it is ready for more. */
@@ -32,7 +35,7 @@ interface JobFollower {
  * until `givesUp` returns true. Throws a CommandFailure if the output is not available.
  */
 export async function followJob(parts: JobFollower): Promise<void> {
-  const place = { at: parts.from }
+  const place = { at: parts.mayHaveOutput ? await writeStored(parts) : parts.from }
   for (;;) {
     try {
       if (await followOnce(parts, place)) return
@@ -42,6 +45,23 @@ export async function followJob(parts: JobFollower): Promise<void> {
     }
     await delay(AGAIN_MS, undefined, { signal: parts.signal })
   }
+}
+
+/** Writes the output that is already stored, and returns the offset after it. Events would cost several times as much. */
+async function writeStored({ client, id, from, write, signal }: JobFollower): Promise<number> {
+  const path = `/api/v1/jobs/${encodeURIComponent(id)}/output/frames?from=${from}`
+  let at = from
+  try {
+    for await (const frame of decodeFrames(client.stream(path, signal))) {
+      for (const { type, bytes } of piecesOf(frame))
+        await write(type === 'stderr' ? 'stderr' : 'stdout', bytes)
+      at = frame.to
+    }
+  } catch {
+    // The events continue from here, or name the problem. Nodes of release 0.5.0 lack this route.
+    signal.throwIfAborted()
+  }
+  return at
 }
 
 /** Returns true if there is no more output, and false if the connection ended early. */

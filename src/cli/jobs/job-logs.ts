@@ -44,7 +44,8 @@ export async function followLogs(
   const from = await firstByte(clients.api, id, options)
   // A node may still be storing the output of a job that has ended.
   const hasEnded = SETTLED.has(state) && state !== 'Lost'
-  await follow(context, clients, { id, from, until: options.follow ? 'end' : 'now', hasEnded })
+  const until = options.follow ? 'end' : 'now'
+  await follow(context, clients, { id, from, until, hasEnded, mayHaveOutput: true })
   if (warnings?.includes(INCOMPLETE_OUTPUT)) context.stderr.write(`atelier: ${INCOMPLETE_OUTPUT}\n`)
   if (options.follow) await endAs(context, {}, id, clients)
 }
@@ -92,6 +93,7 @@ interface Followed {
   readonly until: 'now' | 'end'
   /** True to wait until the whole output is stored, also with `now`. */
   readonly hasEnded?: boolean
+  readonly mayHaveOutput?: boolean
   /** True if standard output is for JSON only. */
   readonly isJson?: boolean
 }
@@ -99,7 +101,7 @@ interface Followed {
 async function follow(
   context: CliContext,
   clients: JobClients,
-  { isJson = false, hasEnded = false, ...wanted }: Followed,
+  { isJson = false, hasEnded = false, mayHaveOutput = false, ...wanted }: Followed,
 ): Promise<void> {
   const { stdout, stderr } = context
   const signal = context.stopSignal()
@@ -116,6 +118,7 @@ async function follow(
       client: clients.api,
       ...wanted,
       until: hasEnded ? 'end' : wanted.until,
+      mayHaveOutput,
       write,
       answered,
       givesUp,

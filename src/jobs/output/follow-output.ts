@@ -1,13 +1,13 @@
 import { isUtf8 } from 'node:buffer'
 import { setTimeout as delay } from 'node:timers/promises'
 import { toReadableText } from '../../system/formats/mixed-text.ts'
+import { piecesOf } from './output-frame.ts'
 import type { OutputReader } from './output-reader.ts'
-import { outputType, type OutputType } from './output-streams.ts'
-import { innerBytes, wholeCharacters } from './whole-characters.ts'
+import type { OutputType } from './output-streams.ts'
+import { readFrame } from './read-frames.ts'
 
 /** Maximum number of bytes per event. */
 const PIECE = 65_536
-const MAX_CHARACTER_BYTES = 4
 /** Interval between checks for new output, in ms. */
 const LOOK_EVERY = 100
 
@@ -80,27 +80,18 @@ export async function* followOutput(deps: {
   }
 }
 
-/** Reads this range without the rest of a character that began before it. Unless `isLast`, it stops after a whole character. */
+/** Reads a range like `readFrame`, as texts. */
 async function readPieces(
   reader: OutputReader,
-  from: number,
+  begin: number,
   end: number,
   isLast: boolean,
 ): Promise<ToldOutput> {
-  const start = Math.max(0, from - MAX_CHARACTER_BYTES + 1)
-  const read = await reader.bytes(start, end - start)
-  const isInCharacter = wholeCharacters(read.subarray(0, from - start)) < from - start
-  const begin = from + (isInCharacter ? innerBytes(read.subarray(from - start)) : 0)
-  const to = Math.max(begin, start + (isLast ? read.length : wholeCharacters(read)))
-  // The line ends between two streams are only for people who read both together.
-  const segments = (await reader.segments(begin, to)).filter(({ stream }) => stream !== 'break')
-  const pieces = segments.map((segment) => {
-    const bytes = read.subarray(segment.from - start, segment.to - start)
-    return {
-      type: segment.stream === 'notice' ? ('stderr' as const) : outputType(segment.stream),
-      text: toReadableText(bytes),
-      ...(!isUtf8(bytes) && { base64: bytes.toString('base64') }),
-    }
-  })
-  return { from: begin, to, pieces }
+  const frame = await readFrame(reader, begin, end, isLast)
+  const pieces = piecesOf(frame).map(({ type, bytes }) => ({
+    type,
+    text: toReadableText(bytes),
+    ...(!isUtf8(bytes) && { base64: bytes.toString('base64') }),
+  }))
+  return { from: frame.from, to: frame.to, pieces }
 }

@@ -189,6 +189,27 @@ t.test('reconnects after a broken connection and continues at the same position'
   t.equal(asked.length, 4)
 })
 
+t.test(
+  'prints the stored output from frames, and continues after the last whole one',
+  async (t) => {
+    const frame = (from: number, type: string, text: string) => {
+      const range = { from, to: from + text.length }
+      return `${JSON.stringify({ ...range, segments: [{ type, ...range }] })}\n${text}`
+    }
+    const api = await fakeApi(t, ({ line }, response) => {
+      if (!line.includes('/output/')) return failed
+      if (line.endsWith('/frames?from=0')) {
+        const frames =
+          frame(0, 'stdout', 'one\n') + frame(4, 'stderr', 'two\n') + frame(8, 'stdout', 'three\n')
+        response.write(frames.slice(0, -2), () => response.destroy())
+      } else response.end(output(8, 'stdout', 'three\n') + event('end', {}))
+      return undefined
+    })
+    t.strictSame(await api.run('logs', 'j1'), { code: 0, stdout: 'one\nthree\n', stderr: 'two\n' })
+    t.match(api.requests.at(-1)?.line, /events\?from=8$/)
+  },
+)
+
 t.test('converts --tail and --since-line to a byte position', async (t) => {
   const api = await fakeApi(t, ({ line }, response) => {
     if (line.includes('/lines')) return { total: 50, at: 1234 }
@@ -200,7 +221,7 @@ t.test('converts --tail and --since-line to a byte position', async (t) => {
   t.match(api.requests[2]?.line, /lines\?from=40&count=1$/)
   t.match(api.requests[3]?.line, /from=1234$/)
   await api.run('logs', 'j1', '--since-line', '3')
-  t.match(api.requests[5]?.line, /lines\?from=2&/)
+  t.match(api.requests[6]?.line, /lines\?from=2&/)
 })
 
 t.test('reports a killed job and exits with code 1', async (t) => {

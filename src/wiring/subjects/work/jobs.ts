@@ -4,6 +4,7 @@ import type { JobOutputAccess } from '../../../api/jobs/job-access.ts'
 import { jobChoiceRoutes } from '../../../api/jobs/job-choices.ts'
 import { jobDirectiveRoutes } from '../../../api/jobs/job-directives.ts'
 import { jobDownloadRoutes } from '../../../api/jobs/job-download.ts'
+import { jobOutputFrameRoutes } from '../../../api/jobs/job-output-frames.ts'
 import type { JobExtras } from '../../../api/jobs/job-json.ts'
 import { jobLineRoutes } from '../../../api/jobs/job-lines.ts'
 import { jobOutputEventRoutes } from '../../../api/jobs/job-output-events.ts'
@@ -276,6 +277,7 @@ function addRoutes(
   })
   jobLineRoutes(api, output)
   jobDownloadRoutes(api, output)
+  jobOutputFrameRoutes(api, output)
   jobOutputEventRoutes(api, output)
   jobUsageRoutes(api, output)
   jobProgramRoutes(api, {
