@@ -2,6 +2,9 @@ import { setTimeout as delay } from 'node:timers/promises'
 
 /** How long a lookup of an account waits for the Launcher, in ms. A later answer counts at the next lookup. */
 const PATIENCE_MS = 1000
+/** How much longer it waits for each account in the request, because PAM judges one after the other. */
+const EXTRA_MS = 25
+const MAX_EXTRA_MS = 5000
 /** The minimum time between two requests, in ms, because each one starts programs. */
 const PAUSE_MS = 100
 
@@ -23,8 +26,13 @@ export class DisabledAccounts {
       this.#next = { users, answered }
       this.#free = answered.then(() => delay(PAUSE_MS))
     }
-    this.#next.users.add(user)
-    await Promise.race([this.#next.answered, delay(PATIENCE_MS, undefined, { ref: false })])
+    const { users, answered } = this.#next
+    users.add(user)
+    const patience = async () => {
+      await delay(PATIENCE_MS, undefined, { ref: false })
+      await delay(Math.min(users.size * EXTRA_MS, MAX_EXTRA_MS), undefined, { ref: false })
+    }
+    await Promise.race([answered, patience()])
     return this.#disabled.has(user)
   }
 

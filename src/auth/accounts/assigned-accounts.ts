@@ -97,6 +97,7 @@ export class AssignedAccounts implements Task {
       resolve: (name) => system.resolve(name),
       find: (name) => afterCreation(name, () => system.find(name)),
       groupsOf: (name) => afterCreation(name, () => system.groupsOf(name)),
+      nonMembers: (group) => system.nonMembers(group),
     }
   }
 

@@ -96,6 +96,12 @@ export class UserAccess implements Task {
     return standing.admitted && standing.role === 'administrator'
   }
 
+  /** Returns the groups on which the last result of `judge` is based; undefined if no rule has needed them. */
+  judgedGroups(name: string): readonly string[] | undefined {
+    const groups = this.#deps.accounts.cachedAccount(name)?.groups
+    return groups?.length ? groups : undefined
+  }
+
   /** Records a sign-in, which binds a new name. Without a method, it only binds. Call it after `judge` with `lookUpNow`. */
   signedIn(name: string, method: string | undefined): void {
     if (name === OPERATOR) return

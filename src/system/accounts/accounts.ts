@@ -12,6 +12,8 @@ export interface AccountSource {
   resolve?(name: string): Promise<Account | undefined>
   /** Returns the names of the account's groups, or undefined if the source does not know the account. */
   groupsOf(name: string): Promise<readonly string[] | undefined>
+  /** Returns accounts that are certainly no members of a group in this source, if it can find them without a lookup of each. */
+  nonMembers?(group: string): Promise<ReadonlySet<string>>
   /** Reads what the source needs to answer during an outage. */
   refresh?(): Promise<void>
 }
@@ -73,6 +75,21 @@ export async function findGroups(
   configured: readonly string[] = [],
 ): Promise<readonly string[] | undefined> {
   return (await findAccount(name)) && groupsOf(name, configured)
+}
+
+/** Returns a function that finds out whether an account is a member of a group, for many accounts. Both throw like `findAccount`. */
+export async function membershipTest(group: string): Promise<(name: string) => Promise<boolean>> {
+  const all = await Promise.all(
+    sources().map(async (source) => ({ source, nonMembers: await source.nonMembers?.(group) })),
+  )
+  return async (name) => {
+    const undecided = all.filter(({ nonMembers }) => !nonMembers?.has(name))
+    if (undecided.length < all.length) {
+      const groups = await Promise.all(undecided.map(({ source }) => source.groupsOf(name)))
+      if (!groups.flat().some((each) => each && isSameIgnoringCase(each, group))) return false
+    }
+    return (await findGroups(name, [group]))?.includes(group) ?? false
+  }
 }
 
 /** Returns those of the `configured` names that the name service resolves to one of `groups`, also in another letter case. */

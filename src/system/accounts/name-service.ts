@@ -1,14 +1,20 @@
 import { readFile } from 'node:fs/promises'
 import { AtelierError } from '../../errors.ts'
 import { GatheredLookups } from './gathered-lookups.ts'
+import { sharedCall } from '../shared-call.ts'
 import { runDirectly, type RunLookup } from './lookup-shells.ts'
 import { SSSD_CURE } from './sssd.ts'
 
 const LOOKUP_MS = 10_000
-/** If a lookup of several names takes longer, each name gets its own. */
-const SHARED_MS = 2000
+/** Returns the time for a lookup of several names, in ms. If it takes longer, each name gets its own. */
+const sharedLimit = (names: readonly string[]) => Math.min(2000 + 20 * names.length, LOOKUP_MS)
 /** Separated by zeros, because group names in directories may contain spaces. */
 const GROUP_NAMES = ['--groups', '--name', '--zero', '--']
+
+/** The exit code of getent(1) if a key was not found. */
+const NOT_FOUND = 2
+/** The entry for such a key. */
+const MISSING = ''
 
 export interface Account {
   readonly name: string
@@ -48,7 +54,7 @@ export class NameService {
     readonly outage: () => Promise<string | undefined>
     readonly isLocal?: typeof isInFile
   }) {
-    this.#outage = deps.outage
+    this.#outage = sharedCall(deps.outage)
     this.#isLocal = deps.isLocal ?? isInFile
   }
 
@@ -111,9 +117,26 @@ export class NameService {
     return groups
   }
 
+  /**
+   * Returns the accounts in /etc/passwd that are no members of a group. A lookup of each would read that file each time. It
+   * returns none for a group of a directory, which may hide its members.
+   */
+  async nonMembers(group: string): Promise<ReadonlySet<string>> {
+    const [name, , gid, listed = ''] = (await this.#entry('group', group))?.split(':') ?? []
+    if (name !== undefined && !(await this.#isLocal('group', name))) return new Set()
+    const members = new Set(listed.split(',').map((member) => member.trim()))
+    const accounts = (await readDatabase('passwd'))
+      .split('\n')
+      .flatMap((line) => parsePasswd(line) ?? [])
+    const others = accounts.filter(
+      (account) => String(account.gid) !== gid && !members.has(account.name),
+    )
+    return new Set(others.map((account) => account.name))
+  }
+
   async #passwdLine(name: string): Promise<string> {
     if (!/^[^-\0:/\s][^\0:/\s]*$/.test(name)) return ''
-    return (await this.#accounts.get(name, () => this.#entry('passwd', name))) ?? ''
+    return (await this.#entry('passwd', name)) ?? ''
   }
 
   async #lacksDirectoryGroup(name: string, groups: readonly string[]): Promise<boolean> {
@@ -123,16 +146,22 @@ export class NameService {
 
   async #entry(database: 'passwd' | 'group', key: string): Promise<string | undefined> {
     const earlier = await this.#outage()
-    const { stdout, exitCode } = await this.run(['getent', database, '--', key], LOOKUP_MS)
-    if (exitCode === 0) return stdout
-    // Exit code 2: a key was not found (getent(1)).
-    if (exitCode !== 2) throw unavailable(`"getent ${database}" has failed or did not end.`)
+    const alone = () => entryOfOne(this.run, database, key)
+    const entry = await (database === 'passwd' ? this.#accounts.get(key, alone) : alone())
+    if (entry !== MISSING) return entry
     if (database === 'passwd' && this.#local.has(key)) return undefined
     // Before and after the lookup, because the directory may have started or stopped meanwhile.
     const outage = earlier ?? (await this.#outage())
     if (outage !== undefined) throw unavailable(`${outage} ${SSSD_CURE}`)
     return undefined
   }
+}
+
+async function entryOfOne(run: RunLookup, database: string, key: string): Promise<string> {
+  const { stdout, exitCode } = await run(['getent', database, '--', key], LOOKUP_MS)
+  if (exitCode === 0) return stdout
+  if (exitCode === NOT_FOUND) return MISSING
+  throw unavailable(`"getent ${database}" has failed or did not end.`)
 }
 
 async function groupsOfOne(run: RunLookup, name: string): Promise<string> {
@@ -146,9 +175,10 @@ async function groupsOfMany(
   run: RunLookup,
   names: readonly string[],
 ): Promise<ReadonlyMap<string, string>> {
-  const { stdout, exitCode } = await run(['id', ...GROUP_NAMES, ...names], SHARED_MS)
+  const { stdout, exitCode } = await run(['id', ...GROUP_NAMES, ...names], sharedLimit(names))
   const lists = stdout.split('\0\0').slice(0, -1)
-  if (exitCode !== 0 || lists.length !== names.length) return new Map()
+  // It also fails if a group has no name.
+  if (exitCode === undefined || lists.length !== names.length) return new Map()
   return new Map(names.map((name, place) => [name, lists[place] ?? '']))
 }
 
@@ -156,10 +186,15 @@ async function accountsOfMany(
   run: RunLookup,
   names: readonly string[],
 ): Promise<ReadonlyMap<string, string>> {
-  const { stdout, exitCode } = await run(['getent', 'passwd', '--', ...names], SHARED_MS)
+  const { stdout, exitCode } = await run(['getent', 'passwd', '--', ...names], sharedLimit(names))
   // After a timeout, the last line may be incomplete.
-  const lines = exitCode === undefined ? [] : stdout.split('\n')
-  return new Map(lines.map((line) => [line.slice(0, line.indexOf(':')), line]))
+  const lines = exitCode === undefined ? [] : stdout.split('\n').filter((line) => line !== '')
+  const entries = new Map(lines.map((line) => [line.slice(0, line.indexOf(':')), line]))
+  const others = names.filter((name) => !entries.has(name))
+  // A line for a user id or for another spelling has another name, so it may belong to one of the others.
+  const areMissing = exitCode === NOT_FOUND && lines.length + others.length === names.length
+  if (areMissing) for (const name of others) entries.set(name, MISSING)
+  return entries
 }
 
 /** Compares two names as a directory does that ignores letter case. */
@@ -167,9 +202,21 @@ export function isSameIgnoringCase(a: string, b: string): boolean {
   return a.toLowerCase() === b.toLowerCase()
 }
 
+const namesInFile = {
+  passwd: sharedCall(() => readNames('passwd')),
+  group: sharedCall(() => readNames('group')),
+}
+
 async function isInFile(database: 'passwd' | 'group', name: string): Promise<boolean> {
-  const lines = await readFile(`/etc/${database}`, 'utf8').catch(() => '')
-  return `\n${lines}`.includes(`\n${name}:`)
+  return (await namesInFile[database]()).has(name)
+}
+
+async function readNames(database: 'passwd' | 'group'): Promise<ReadonlySet<string>> {
+  return new Set((await readDatabase(database)).match(/^[^:\n]+(?=:)/gm))
+}
+
+function readDatabase(database: 'passwd' | 'group'): Promise<string> {
+  return readFile(`/etc/${database}`, 'utf8').catch(() => '')
 }
 
 function unavailable(why: string): AtelierError {

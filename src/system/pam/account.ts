@@ -15,5 +15,7 @@ function stateOf(service: string, user: string): AccountState {
 
 const [, , service = '', ...users] = argv
 makeRoom()
+// While one transaction stays open, PAM does not load its modules again for each account.
+if (users.length > 1) startPam({ service, user: 'root' })
 for (const user of users) writeSync(1, `${JSON.stringify(stateOf(service, user))}\n`)
 exit(0)
