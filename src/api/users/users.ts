@@ -5,21 +5,30 @@ import type { KnownUsers } from '../../auth/users/known-users.ts'
 import type { UserAccess } from '../../auth/users/user-access.ts'
 import type { UserAdministration } from '../../auth/users/user-administration.ts'
 import type { User } from '../../auth/users/user.ts'
-import type { UsageStore } from '../../database/history/usage-report.ts'
+import type { UsageStore, UserActivity } from '../../database/history/usage-report.ts'
 import type { RunningJobs } from '../../jobs/running-jobs.ts'
 import type { Schedules } from '../../jobs/schedules/schedules.ts'
 import type { Limits } from '../../placement/limits.ts'
 import { isFinal } from '../../placement/session-state.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
-import { findGroups, nameService } from '../../system/accounts/accounts.ts'
+import { findGroups, membershipTest, nameService } from '../../system/accounts/accounts.ts'
 import type { Api } from '../api.ts'
 import { type Caller, reachedUsers, reachOf, type RoleDeps } from '../others.ts'
 import { tokenJson } from '../sign-in/token-json.ts'
-import { userResponse, userDetailsResponse, type UserDetailsJson, userJson } from './user-json.ts'
+import {
+  userResponse,
+  userDetailsResponse,
+  type UserDetailsJson,
+  type UserJson,
+  userJson,
+} from './user-json.ts'
 
 export interface UserDeps extends RoleDeps {
-  readonly users: Pick<KnownUsers, 'readAll' | 'all' | 'get'>
-  readonly accounts: Pick<UserAccess, 'judge' | 'isAdministrator' | 'accessEnd' | 'warningOf'>
+  readonly users: Pick<KnownUsers, 'readAll' | 'readSome' | 'all' | 'get'>
+  readonly accounts: Pick<
+    UserAccess,
+    'judge' | 'isAdministrator' | 'accessEnd' | 'warningOf' | 'judgedGroups'
+  >
   readonly userAdministration: UserAdministration
   readonly claims: Pick<ProviderUsers, 'find' | 'all'>
   readonly apiTokens: Pick<ApiTokens, 'listTokens' | 'revokeToken'>
@@ -27,15 +36,15 @@ export interface UserDeps extends RoleDeps {
   readonly runningJobs: Pick<RunningJobs, 'all'>
   readonly schedules: Pick<Schedules, 'listSchedules'>
   readonly userLimits: Pick<Limits, 'of' | 'idleLimitsOf'>
-  readonly pastUse: Pick<UsageStore, 'lastActive'>
+  readonly pastUse: Pick<UsageStore, 'activity'>
 }
 
 export const USER_PARAMS = { user: z.string().min(1).max(300) }
 
-/** How many users are looked up in the name service at the same time. */
-const AT_ONCE = 4
-/** How many users' groups are looked up at the same time. The name service gathers them into few calls. */
-const GROUPS_AT_ONCE = 100
+/** The longest page. The name service gathers the lookups of that many users into a few programs. */
+const MAX_USERS = 200
+
+const NO_ACTIVITY: UserActivity = { lastActive: null, tokens: 0, schedules: 0 }
 
 const listUsers = {
   id: 'listUsers',
@@ -52,7 +61,7 @@ const listUsers = {
       .describe('Text in the user name, real name, address or subject, ignoring case.'),
     group: z.string().max(300).default('').describe('Only the members of this group.'),
     after: z.string().max(300).default('').describe('`next` of the previous page.'),
-    limit: z.coerce.number().int().min(1).max(200).default(50),
+    limit: z.coerce.number().int().min(1).max(MAX_USERS).default(50),
   },
   errors: ['NAME_SERVICE_UNAVAILABLE'],
   responses: {
@@ -82,16 +91,16 @@ const getUser = {
 export function userRoutes(api: Api, deps: UserDeps): void {
   const { users, userAdministration } = deps
   // The reason of a lock is a note for those who may lift it.
-  const shownTo = async (reader: Caller, user: User, how?: 'check') => {
-    const details = await collectUserDetails(user, deps, how)
-    if (details.lock === null) return details
-    const mayUnlock = await reachOf({ ...reader, right: 'lock' })?.has(user.name)
-    return mayUnlock ? details : { ...details, lock: { ...details.lock, reason: null } }
+  const shownTo = async <Json extends UserJson>(reader: Caller, json: Json): Promise<Json> => {
+    if (json.lock === null) return json
+    const mayUnlock = await reachOf({ ...reader, right: 'lock' })?.has(json.name)
+    return mayUnlock ? json : { ...json, lock: { ...json.lock, reason: null } }
   }
 
   api.add('admin', listUsers, async (request) => {
     const { text, group, after, limit } = request.query
-    await users.readAll()
+    // Later pages read only their own rows, so that a long list does not read all rows for each page.
+    if (after === '') await users.readAll()
     const reached = (await reachedUsers(request))?.flatMap((name) => users.get(name) ?? [])
     const identities = await deps.claims.all()
     const hasText = ({ name, person }: User) => {
@@ -104,23 +113,31 @@ export function userRoutes(api: Api, deps: UserDeps): void {
       .filter((user) => user.name > after && hasText(user) && !user.isErased)
       .toSorted((a, b) => (a.name < b.name ? -1 : 1))
     const rest = group === '' ? named : await membersOf(group, named, limit + 1)
-    const page = rest.slice(0, limit)
-    const items = []
-    for (let at = 0; at < page.length; at += AT_ONCE) {
-      const some = page.slice(at, at + AT_ONCE)
-      items.push(...(await Promise.all(some.map((user) => shownTo(request, user, 'check')))))
-    }
-    const next = rest.length > limit ? (page.at(-1)?.name ?? null) : null
-    const shown = await Promise.all(
-      items.map(async (item) => userResponse.parse({ ...item, ...(await personOf(item)) })),
+    const names = rest.slice(0, limit).map(({ name }) => name)
+    if (after !== '') await users.readSome(names)
+    const page = names.flatMap((name) => users.get(name) ?? []).filter(({ isErased }) => !isErased)
+    const next = rest.length > limit ? (names.at(-1) ?? null) : null
+    const activities = await deps.pastUse.activity(names)
+    const jobs = Map.groupBy(deps.runningJobs.all(), ({ user }) => user)
+    const items = await Promise.all(
+      page.map(async (user) => {
+        const json = await summarizeUser(user, deps, {
+          how: 'check',
+          activity: activities.get(user.name),
+          identity: user.confirmedAt === null ? undefined : identities.get(user.name),
+          jobs: jobs.get(user.name)?.length ?? 0,
+        })
+        return { ...(await shownTo(request, json)), ...(await personOf(json, deps)) }
+      }),
     )
-    return { status: 200, body: { items: shown, next, ...(group !== '' && { group }) } }
+    return { status: 200, body: { items, next, ...(group !== '' && { group }) } }
   })
 
   api.add('admin', getUser, async (request) => {
-    const details = await shownTo(request, await userAdministration.findUser(request.params.user))
+    const user = await userAdministration.findUser(request.params.user)
+    const details = await shownTo(request, await collectUserDetails(user, deps))
     const limits = details.access === 'admitted' ? await limitsOf(details.name, deps) : undefined
-    return { status: 200, body: { ...details, ...(await personOf(details)), limits } }
+    return { status: 200, body: { ...details, ...(await personOf(details, deps)), limits } }
   })
 }
 
@@ -146,22 +163,26 @@ async function limitsOf(
 }
 
 /** Returns what helps to recognize a user; nothing if the name service does not answer. It gathers simultaneous calls. */
-async function personOf({ name, access, realName: fromProvider }: UserDetailsJson) {
+async function personOf(
+  { name, access, realName: fromProvider }: UserJson,
+  { accounts }: UserDeps,
+) {
   if (access === 'unknown' || access === 'other-account') return {}
   const [realName, groups] = await Promise.all([
     nameService.realNameOf(name),
-    findGroups(name),
+    accounts.judgedGroups(name) ?? findGroups(name),
   ]).catch(() => [])
   return { realName: fromProvider ?? (realName || undefined), groups }
 }
 
 /** Returns the members of a group among `users`, and stops when it has `enough`. Throws NAME_SERVICE_UNAVAILABLE. */
 async function membersOf(group: string, users: readonly User[], enough: number): Promise<User[]> {
+  const isMember = await membershipTest(group)
   const members: User[] = []
-  for (let at = 0; at < users.length && members.length < enough; at += GROUPS_AT_ONCE) {
-    const some = users.slice(at, at + GROUPS_AT_ONCE)
-    const groups = await Promise.all(some.map(({ name }) => findGroups(name, [group])))
-    members.push(...some.filter((_, index) => groups[index]?.includes(group)))
+  for (let at = 0; at < users.length && members.length < enough; at += MAX_USERS) {
+    const some = users.slice(at, at + MAX_USERS)
+    const results = await Promise.all(some.map(({ name }) => isMember(name)))
+    members.push(...some.filter((_, index) => results[index]))
   }
   return members
 }
@@ -174,37 +195,55 @@ export function workOf(name: string, { sessions, runningJobs }: UserDeps) {
   }
 }
 
-/** Collects all about a user. `how` says how old the account may be. */
-export async function collectUserDetails(
+/** What callers read for one user, or for a whole page at once. */
+interface SummaryFacts {
+  /** How old the account may be. */
+  readonly how: 'check' | 'lookUpNow'
+  readonly activity: UserActivity | undefined
+  readonly identity: Awaited<ReturnType<ProviderUsers['find']>>
+  /** The number of jobs that have not ended. */
+  readonly jobs: number
+}
+
+/** Returns a user as the list shows it. It sends no query to the database. */
+async function summarizeUser(
   user: User,
-  deps: UserDeps,
-  how: 'check' | 'lookUpNow' = 'lookUpNow',
-): Promise<UserDetailsJson> {
-  const { accounts, claims, apiTokens } = deps
-  const { sessions, jobs } = workOf(user.name, deps)
-  const standing = await accounts.judge(user.name, how).catch(() => undefined)
-  const tokens = await apiTokens.listTokens(user.name)
-  const schedules = await deps.schedules.listSchedules(user.name)
-  const lastActive = await deps.pastUse.lastActive(user.name)
-  const identity = user.confirmedAt === null ? undefined : await claims.find(user.name)
-  const counts = {
-    sessions: sessions.length,
-    jobs: jobs.length,
-    tokens: tokens.filter(({ expiresAt }) => expiresAt === null || expiresAt > new Date()).length,
-    schedules: schedules.length,
-  }
+  { accounts, sessions, roles }: UserDeps,
+  { how, activity = NO_ACTIVITY, identity, jobs }: SummaryFacts,
+) {
+  const { lastActive, tokens, schedules } = activity
+  const admission = await accounts.judge(user.name, how).catch(() => undefined)
+  const running = sessions.listSessions(user.name).filter(({ state }) => !isFinal(state))
   return {
     ...userJson(user, {
-      admission: standing,
+      admission,
       accessEnd: accounts.accessEnd(user.name),
       warning: accounts.warningOf(user),
       lastActive,
-      counts,
+      counts: { sessions: running.length, jobs, tokens, schedules },
     }),
-    isAdministrator: standing && (await accounts.isAdministrator(user.name).catch(() => undefined)),
-    roles: standing?.admitted ? (await deps.roles.heldBy(user.name)).names : [],
+    isAdministrator:
+      admission && (await accounts.isAdministrator(user.name).catch(() => undefined)),
+    roles: admission?.admitted ? (await roles.heldBy(user.name)).names : [],
     realName: identity?.realName,
     email: identity?.email,
+  }
+}
+
+/** Collects all about a user, after a new lookup of the account. */
+export async function collectUserDetails(user: User, deps: UserDeps): Promise<UserDetailsJson> {
+  const { sessions, jobs } = workOf(user.name, deps)
+  const tokens = await deps.apiTokens.listTokens(user.name)
+  const schedules = await deps.schedules.listSchedules(user.name)
+  const activity = (await deps.pastUse.activity([user.name])).get(user.name)
+  const identity = user.confirmedAt === null ? undefined : await deps.claims.find(user.name)
+  return {
+    ...(await summarizeUser(user, deps, {
+      how: 'lookUpNow',
+      activity,
+      identity,
+      jobs: jobs.length,
+    })),
     providerGroups: identity?.groups ?? [],
     sessions: sessions.map(({ id, name, ide, state, epoch: run }) => ({
       id,

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { withSeen } from '../../system/seen-query.ts'
 import { CommandFailure } from '../failure.ts'
 import { ApiCalls } from './api-calls.ts'
+import type { ApiClient } from './api-client.ts'
 import { tokenBody } from './own-tokens.ts'
 
 // Loose objects, so that --json prints all fields of the API.
@@ -50,6 +51,9 @@ const pageBody = z.object({
   group: z.string().optional(),
 })
 
+/** How long a page of users may take, in ms, because the node may have to ask a directory about each one. */
+const PAGE_MS = 60_000
+
 export type ClusterUser = z.infer<typeof userBody>
 
 /** A user with sessions, jobs, tokens and schedules. */
@@ -57,14 +61,25 @@ export type UserDetails = z.infer<typeof detailsBody>
 
 /** Calls the API for the users of the cluster, as an administrator. */
 export class ClusterUsers extends ApiCalls {
+  readonly #patientClient: Pick<ApiClient, 'request'>
+
+  constructor(options: { readonly client: ApiClient }) {
+    super(options)
+    this.#patientClient = options.client.waitingUpTo(PAGE_MS)
+  }
+
   /** Returns all users or the members of a group, by name. */
   async list(group?: string): Promise<readonly ClusterUser[]> {
     const users: ClusterUser[] = []
     for (let after: string | null = ''; after !== null;) {
-      const query: string = new URLSearchParams({ after, ...(group && { group }) }).toString()
+      const query: string = new URLSearchParams({
+        after,
+        limit: '200',
+        ...(group && { group }),
+      }).toString()
       const path = `/api/v1/users?${query}`
       const { items, next, ...page }: z.infer<typeof pageBody> = pageBody.parse(
-        await this.client.request('GET', path),
+        await this.#patientClient.request('GET', path),
       )
       if (group !== undefined && page.group !== group) {
         throw new CommandFailure('FAILED', 'This node cannot select by group. Upgrade it first.')

@@ -39,6 +39,14 @@ export interface UsageRow extends UsageHours {
   readonly users: number
 }
 
+export interface UserActivity {
+  /** When the user last signed in, used a session or a token, or submitted a job; null if that is unknown. */
+  readonly lastActive: Date | null
+  /** The number of tokens that have not expired. */
+  readonly tokens: number
+  readonly schedules: number
+}
+
 /** Reads what users have done. Every method throws DATABASE_UNAVAILABLE if the database does not respond. */
 export interface UsageStore {
   /** Returns the use in the months `from` to `to`, including work that is still running. */
@@ -47,8 +55,8 @@ export interface UsageStore {
   unbilledUsers(): Promise<readonly string[]>
   /** Records the groups in those runs of a user. Undefined means that the account is missing. */
   bill(user: string, groups: readonly string[] | undefined): Promise<void>
-  /** Returns when the user last signed in, used a session or a token, or submitted a job; null if that is unknown. */
-  lastActive(user: string): Promise<Date | null>
+  /** Returns the activity of each of these users. */
+  activity(users: readonly string[]): Promise<ReadonlyMap<string, UserActivity>>
 }
 
 /** Returns the month of a time, or the one that is `later` months after it. */

@@ -96,13 +96,20 @@ t.test('a user counts in each group, and once in the total', async (t) => {
 })
 
 t.test('the last activity is that of the user, not of a schedule', async (t) => {
-  t.equal(await store.lastActive('dan'), null)
+  const lastActive = async () => (await store.activity(['dan'])).get('dan')?.lastActive
+  t.equal(await lastActive(), null)
   await db.query(`insert into atelier.jobs (id, user_name, name, kind, node, created_at, schedule)
     values ('own', 'dan', 'j', 'r', 'n1', '2024-01-01T00:00Z', null), ('tick', 'dan', 'j', 'r', 'n1', now(), 's')`)
-  t.strictSame(await store.lastActive('dan'), new Date('2024-01-01T00:00Z'))
+  t.strictSame(await lastActive(), new Date('2024-01-01T00:00Z'))
   await db.query(`insert into atelier.sessions (id, user_name, ide, node, last_used_at)
     values ('used', 'dan', 'vscode', 'n1', '2024-02-01T00:00Z')`)
-  t.strictSame(await store.lastActive('dan'), new Date('2024-02-01T00:00Z'))
+  t.strictSame(await lastActive(), new Date('2024-02-01T00:00Z'))
+})
+
+t.test('one query returns the activity of many users, also of unknown ones', async (t) => {
+  const activity = await store.activity(['nobody', 'dan'])
+  t.strictSame(activity.get('nobody'), { lastActive: null, tokens: 0, schedules: 0 })
+  t.equal(activity.size, 2)
 })
 
 t.test('the capacity is that of online nodes, against the work on their own servers', async (t) => {

@@ -35,6 +35,23 @@ export async function checkCommands(
   t.ok(ofRoot.items.length > 0, 'a filter for root finds these entries')
   t.equal(await signedIn(), before, "root's commands are no sign-ins of the user")
 
+  type User = { name: string; access: string; groups: string[]; counts: Record<string, number> }
+  const summary = (user?: User) => [
+    user?.access,
+    user?.groups,
+    user?.counts['tokens'],
+    user?.counts['schedules'],
+  ]
+  const details = await get<User & { tokens: unknown[]; schedules: unknown[] }>(`/users/${name}`)
+  const page = await get<{ items: User[] }>(
+    `/users?after=${name.slice(0, -1)}&group=${details.groups[0]}`,
+  )
+  t.strictSame(
+    summary(page.items.find((user) => user.name === name)),
+    ['admitted', details.groups, details.tokens.length, details.schedules.length],
+    'the list agrees with the details of a user',
+  )
+
   const [failed, session] = [await value('failedSession'), await value('newSession')]
   const token = await holders.helpdesk.tokenWithout('-')
   t.match(await command(['user', 'show', name], token), new RegExp(`Failed session +${failed}`))

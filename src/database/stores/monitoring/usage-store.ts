@@ -1,4 +1,9 @@
-import { type MonthlyUse, monthOf, type UsageStore } from '../../history/usage-report.ts'
+import {
+  type MonthlyUse,
+  monthOf,
+  type UsageStore,
+  type UserActivity,
+} from '../../history/usage-report.ts'
 import { storableText } from '../../storable-text.ts'
 import { PostgresStore } from '../postgres-store.ts'
 
@@ -81,16 +86,21 @@ export class PostgresUsageStore extends PostgresStore implements UsageStore {
   }
 
   /** A job of a schedule is no activity, and neither is the end of a session, which a limit may cause. */
-  async lastActive(user: string): Promise<Date | null> {
-    const [row] = await this.database.query<{ at: Date | null }>(
-      `select greatest(
-         (select signed_in_at from atelier.users where user_name = $1),
-         (select max(last_used_at) from atelier.sessions where user_name = $1),
-         (select max(created_at) from atelier.session_history where user_name = $1 and billed_to is null),
-         (select max(created_at) from atelier.jobs where user_name = $1 and schedule is null and billed_to is null),
-         (select max(last_used_at) from atelier.api_tokens where user_name = $1)) as at`,
-      [storableText(user)],
+  async activity(users: readonly string[]): Promise<ReadonlyMap<string, UserActivity>> {
+    const rows = await this.database.query<UserActivity & { name: string }>(
+      `select listed.name,
+         greatest(
+           (select signed_in_at from atelier.users where user_name = listed.name),
+           (select max(last_used_at) from atelier.sessions where user_name = listed.name),
+           (select max(created_at) from atelier.session_history where user_name = listed.name and billed_to is null),
+           (select max(created_at) from atelier.jobs where user_name = listed.name and schedule is null and billed_to is null),
+           (select max(last_used_at) from atelier.api_tokens where user_name = listed.name)) as "lastActive",
+         (select count(*)::int from atelier.api_tokens
+          where user_name = listed.name and (expires_at is null or expires_at > now())) as tokens,
+         (select count(*)::int from atelier.schedules where user_name = listed.name) as schedules
+       from unnest($1::text[]) as listed (name)`,
+      [users.map(storableText)],
     )
-    return row?.at ?? null
+    return new Map(rows.map(({ name, ...activity }) => [name, activity]))
   }
 }
