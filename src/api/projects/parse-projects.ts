@@ -9,7 +9,7 @@ import {
   UNSAVED_FOLDER,
   type UnsavedNotebook,
 } from './project.ts'
-import { END_MARK, JUPYTER_MARK, PROJECT_MARK, UNSAVED_MARK } from './projects-script.ts'
+import { END_MARK, JUPYTER_MARK, PROJECT_MARK, TIME_MARK, UNSAVED_MARK } from './projects-script.ts'
 
 const MAX_PROJECTS = 100
 
@@ -29,9 +29,12 @@ const recents = z.object({
  */
 export function parseProjects(printed: string, home: string): FoundProjects {
   const lines = printed.split('\n')
-  const found = lines.flatMap((line) => {
-    const [mark, ...fields] = line.split('\t')
-    if (mark === PROJECT_MARK) return projectOf(fields)
+  const rows = lines.map((line) => line.split('\t'))
+  const times = new Map(
+    rows.filter(([mark]) => mark === TIME_MARK).map(([, time, file]) => [file, Number(time)]),
+  )
+  const found = rows.flatMap(([mark, ...fields]) => {
+    if (mark === PROJECT_MARK) return projectOf(fields, times)
     if (mark === JUPYTER_MARK) return jupyterProjects(fields, home)
     return []
   })
@@ -61,10 +64,15 @@ function unsavedNotebookOf(line: string, home: string): readonly UnsavedNotebook
   return [{ path, versionPath, keptAt: new Date(Number(seconds) * 1000), missing: status === '1' }]
 }
 
-function projectOf([kind, time, path, branch]: readonly string[]): readonly Project[] {
+/** `times` has the modification times of files, in seconds. */
+function projectOf(
+  [kind, path, branch, ...files]: readonly string[],
+  times: ReadonlyMap<string | undefined, number>,
+): readonly Project[] {
   const known = PROJECT_KINDS.find((each) => each === kind)
   if (known === undefined || path === undefined || branch === undefined) return []
-  return projectAt(path, known, time ?? '', branch === '' ? null : branch)
+  const newest = files.reduce((time, file) => Math.max(time, times.get(file) ?? time), -1)
+  return projectAt(path, known, String(newest), branch === '' ? null : branch)
 }
 
 // JupyterLab lists the opened files; their folders are the projects.

@@ -3,6 +3,9 @@ import { programText, withValues } from '../../system/program-text.ts'
 /** The prefix of each line that describes a project. */
 export const PROJECT_MARK = 'ATELIER-PROJECT'
 
+/** The prefix of each line with the time of a file that a project's line names. */
+export const TIME_MARK = 'ATELIER-TIME'
+
 /** The prefix of a line with a JupyterLab workspace in JSON. */
 export const JUPYTER_MARK = 'ATELIER-JUPYTER'
 

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import t, { type Test } from 'tap'
 import { parseProjects } from '../../../src/api/projects/parse-projects.ts'
@@ -19,10 +19,10 @@ function homeOf(t: Test) {
     const at = new Date(Date.now() - minutesAgo * 60_000)
     utimesSync(file, at, at)
   }
-  const printed = (): string =>
+  const printed = (path = '/usr/bin:/bin'): string =>
     execFileSync('/bin/sh', ['-c', projectsScript()], {
       cwd: '/',
-      env: { PATH: '/usr/bin:/bin', HOME: home },
+      env: { PATH: path, HOME: home },
       encoding: 'utf8',
       timeout: 30_000,
     })
@@ -98,10 +98,11 @@ t.test('finds projects in the home directory, most recently used first', (t) => 
 t.test('ignores invalid lines in the output of the script', (t) => {
   const line = (...fields: string[]) => `ATELIER-PROJECT\t${fields.join('\t')}`
   const lines = [
-    line('git', '1', 'not/absolute', ''),
-    line('other', '1', '/a', ''),
-    line('git', 'x', '/home/a/b/../c/', 'main'),
-    line('git', '1', '/home/a'),
+    line('git', 'not/absolute', ''),
+    line('other', '/a', ''),
+    line('git', '/home/a/b/../c/', 'main', 'HEAD'),
+    'ATELIER-TIME\tx\tHEAD',
+    line('git', '/home/a/d'),
     `ATELIER-JUPYTER\t1\t{"data":`,
     `ATELIER-JUPYTER\t1\t{"data":{"docmanager:recents":{"opened":[{"root":"~","path":"../../etc/x","contentType":"file"}]}}}`,
     'noise',
@@ -115,6 +116,40 @@ t.test('ignores invalid lines in the output of the script', (t) => {
       ['/home/a/c', null, 'main'],
     ],
   )
+  t.end()
+})
+
+t.test('the number of programs does not depend on the number of projects', (t) => {
+  const { home, write, printed } = homeOf(t)
+  const bin = join(home, '.bin')
+  const log = join(home, '.started')
+  mkdirSync(bin)
+  for (const name of [
+    'find',
+    'grep',
+    'head',
+    'ls',
+    'sed',
+    'sort',
+    'stat',
+    'tail',
+    'timeout',
+    'xargs',
+  ]) {
+    const text = `#!/bin/sh\necho ${name} >>'${log}'\nexec /usr/bin/${name} "$@"\n`
+    writeFileSync(join(bin, name), text, { mode: 0o755 })
+  }
+  const programsFor = (count: number) => {
+    for (let n = 0; n < count; n++) {
+      write(`p${n}/.git/HEAD`, 'ref: refs/heads/main\n')
+      write(`p${n}/p.Rproj`)
+      write(`.local/share/atelier/vscode/opened/${n}.json`, `{"folder": "${home}/p${n}"}`)
+    }
+    writeFileSync(log, '')
+    t.equal(parseProjects(printed(bin), home).projects.length, count)
+    return readFileSync(log, 'utf8').split('\n').toSorted()
+  }
+  t.strictSame(programsFor(1), programsFor(20))
   t.end()
 })
 
@@ -150,7 +185,7 @@ t.test(
     await projects.list('a')
     t.equal(asked, 2)
     now = 61_000
-    answer = 'ATELIER-PROJECT\tgit\t1\t/home/a/x\tmain\n'
+    answer = 'ATELIER-PROJECT\tgit\t/home/a/x\tmain\n'
     t.match(await projects.list('a'), strictly({ complete: false, projects: [{ name: 'x' }] }))
     now = 200_000
     await projects.list('a')
