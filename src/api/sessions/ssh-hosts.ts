@@ -19,7 +19,7 @@ const getSshHost = {
   path: '/ssh-hosts/{name}',
   summary: 'Find the session that a name means for SSH',
   description:
-    'The name is the id of a session, its name, or its name in lower case with hyphens between the words. A session that runs wins over one that has ended.',
+    'The name is the id of a session, its name, or its name in lower case with hyphens between the words. A session that runs wins over one that has ended. If no session has the name, it may be the beginning of an id, with at least four characters.',
   params: { name: z.string().max(200) },
   errors: ['SSH_NOT_ALLOWED', 'SESSION_NOT_FOUND', 'SESSION_AMBIGUOUS'],
   responses: { 200: { description: 'The session.', body: sessionResponse } },
@@ -38,7 +38,10 @@ export function sshHostRoutes(api: Api, { sessions, userLimits, extras }: SshHos
       throw new AtelierError('SESSION_NOT_FOUND', `You have no session ${name}.`)
     if (found.length > 1) {
       const ids = found.map(({ id }) => id).join(', ')
-      const message = `Several sessions are named ${name}. Use one of these ids: ${ids}`
+      const how = found.every(({ id }) => id.startsWith(name))
+        ? 'have an id that begins with'
+        : 'are named'
+      const message = `Several sessions ${how} ${name}. Use one of these ids: ${ids}`
       throw new AtelierError('SESSION_AMBIGUOUS', message)
     }
     return { status: 200, body: sessionJson(session, extras) }

@@ -1,7 +1,6 @@
+import { isIdPrefix } from '../../system/id-prefix.ts'
 import { CommandFailure } from '../failure.ts'
 
-/** A shorter text is more likely a mistyped name than the beginning of an id. */
-const MIN_PREFIX_LENGTH = 4
 /** How many candidates an error lists. */
 const MAX_LISTED = 10
 
@@ -15,7 +14,7 @@ export function findNamed<T extends Named>(items: readonly T[], text: string): r
   const tests = [
     ({ id }: T) => id === text,
     ({ name }: T) => name === text,
-    ({ id }: T) => text.length >= MIN_PREFIX_LENGTH && id.startsWith(text),
+    ({ id }: T) => isIdPrefix(text, id),
   ]
   return tests.map((test) => items.filter(test)).find(({ length }) => length > 0) ?? []
 }

@@ -1,3 +1,5 @@
+import { isIdPrefix } from '../../system/id-prefix.ts'
+
 /** The ending of the host names under which SSH reaches sessions. */
 export const HOST_SUFFIX = '.atelier'
 
@@ -43,7 +45,10 @@ export function sessionNameIn(host: string, address: string): string {
   return suffix === undefined ? host : host.slice(0, -suffix.length)
 }
 
-/** Returns the sessions that a user may mean: by id, else by name or label. Sessions that run hide those that have ended. */
+/**
+ * Returns the sessions that a user may mean: by id, else by name or label, else by the beginning of the id. Among names, sessions
+ * that run hide those that have ended.
+ */
 export function sessionsNamed<S extends Named>(
   sessions: readonly S[],
   wanted: string,
@@ -54,6 +59,7 @@ export function sessionsNamed<S extends Named>(
   const named = sessions.filter(
     (each) => each.name?.toLowerCase() === wanted.toLowerCase() || hostLabelOf(each) === wanted,
   )
+  if (named.length === 0) return sessions.filter(({ id }) => isIdPrefix(wanted, id))
   const running = named.filter((each) => !hasEnded(each))
   return running.length > 0 ? running : named
 }

@@ -42,3 +42,18 @@ t.test("a host name loses the label of its own server, and not another's", async
     ['v1.2', 'x', 'x.b-org'],
   )
 })
+
+t.test('the beginning of an id means a session, unless it is short or a name', async (t) => {
+  const sessions = [
+    { id: 'abcd1234', name: null },
+    { id: 'abcd5678', name: 'wxyz' },
+    { id: 'wxyz0000', name: null },
+  ]
+  const idsOf = (name: string) => sessionsNamed(sessions, name, hasEnded).map(({ id }) => id)
+  t.strictSame(['abcd1', 'abcd', 'abc', 'wxyz'].map(idsOf), [
+    ['abcd1234'],
+    ['abcd1234', 'abcd5678'],
+    [],
+    ['abcd5678'],
+  ])
+})
