@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { customAlphabet } from 'nanoid'
 import type { Origin } from '../audit/audit-event.ts'
 import { AtelierError } from '../errors.ts'
-import type { SiteImages } from '../images/site-images.ts'
+import type { ImageWork, SiteImages } from '../images/site-images.ts'
 import type { Grants } from '../placement/grants.ts'
 import type { Placement } from '../placement/placement.ts'
 import { checkWebhook } from '../deliveries/webhooks/webhook-url.ts'
@@ -54,6 +54,8 @@ interface JobsDeps {
   readonly unfinished: RunningJobs
   readonly grants: Pick<Grants, 'grantJob'>
   readonly images: Pick<SiteImages, 'choose'>
+  /** Returns the digest with which a session runs, if the work names the same image. Throws LAUNCHER_UNAVAILABLE. */
+  readonly sessionDigest: (session: string, work: ImageWork) => Promise<string | undefined>
   readonly placement: Pick<Placement, 'place'>
   /** Returns the commands that are currently allowed. */
   readonly commands: () => AllowedCommands
@@ -162,7 +164,10 @@ export class Jobs {
       schedule,
       tick,
     }
-    const imageDigest = await this.#deps.images.choose({ ...job, imageDigest: wish.imageDigest })
+    // "Run again" chooses its version itself.
+    const inherits = session !== null && links?.repeats === undefined
+    const kept = inherits ? await this.#deps.sessionDigest(session, job) : wish.imageDigest
+    const imageDigest = await this.#deps.images.choose({ ...job, imageDigest: kept })
     return { job: { ...job, ...(imageDigest && { imageDigest }), origin }, maxUnfinished }
   }
 

@@ -3,6 +3,7 @@ import { AtelierError } from '../errors.ts'
 import { withOptions } from '../launcher/cluster-options.ts'
 import { endJob, type Ending } from '../launcher/end-job.ts'
 import type { SiteImages } from '../images/site-images.ts'
+import { IMAGE_TAG } from './session-image.ts'
 import { WANTS_FILES } from '../ides/apps/front/protocol.ts'
 import type { Ide, OwnProgram, Probe } from '../ides/ide.ts'
 import { parseUsedPrograms, SESSION_MARK, type UsedProgram } from '../environments/used-programs.ts'
@@ -142,7 +143,8 @@ export class SessionRuns {
     program = this.#deps.access.program,
   ): Promise<{ readonly spec: JobSpec; readonly key: string }> {
     const ofApp = session.cluster === null ? undefined : session.app?.table.image
-    const image = ofApp ?? (await this.#deps.images.reference(session))
+    const ofSite = ofApp === undefined ? await this.#deps.images.reference(session) : undefined
+    const image = ofApp ?? ofSite
     const publicUrl = this.#deps.access.publicUrl()
     const home = await this.#deps.homeOf(session.user)
     const { script, environment } = await this.#deps.ideOf(session.ide, session.cluster).command({
@@ -176,7 +178,12 @@ export class SessionRuns {
         }),
       },
       workingDirectory: home,
-      tags: [this.tag, `session:${session.id}`, `epoch:${session.epoch}`],
+      tags: [
+        this.tag,
+        `session:${session.id}`,
+        `epoch:${session.epoch}`,
+        ...(ofSite === undefined ? [] : [IMAGE_TAG + ofSite]),
+      ],
       ...(session.limits && jobLimits(session.profile, session.limits)),
     }
     const key = runKey(session)

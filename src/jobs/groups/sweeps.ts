@@ -147,7 +147,10 @@ export class Sweeps {
     const [first, ...others] = sweep.members
     if (first === undefined) return true
     const request = { ...sweep.request, args: first.args, environment: first.environment }
-    const source = { ...from, links: { sweep: sweep.id } }
+    const source = {
+      ...from,
+      links: { sweep: sweep.id, ...(first.repeats && { repeats: first.repeats }) },
+    }
     const { job, maxUnfinished } = await jobs.prepare(sweep.user, request, source, 'user')
     return placement.place(jobPlacementRequest(job), async (node) => {
       const placed = (member: Member) => ({ ...job, ...member, node })

@@ -61,6 +61,7 @@ import { RowCopies } from '../../../launcher/row-copies.ts'
 import type { LauncherClient } from '../../../launcher/service/client.ts'
 import { splitJobId } from '../../../launcher/service/plugin-requests.ts'
 import type { KnownPeers } from '../../../nodes/peers/known-peers.ts'
+import { findSessionDigest } from '../../../sessions/session-image.ts'
 import type { ReconcileSessions } from '../../../sessions/reconcile-sessions.ts'
 import type { Usage } from '../../../sessions/usage.ts'
 import type { Task } from '../../../system/task.ts'
@@ -191,6 +192,7 @@ function jobServices(opened: OpenedNode, deps: JobsDeps) {
     defaultCluster: externalClusters.standard,
     grants,
     images: deps.images,
+    sessionDigest: (id, job) => findSessionDigest(launcher, deps.work.sessionCache.get(id), job),
     placement: jobPlacement,
     webhookHosts: () => live.config.jobs.webhook_hosts,
     checkNotify: (user, request) =>
