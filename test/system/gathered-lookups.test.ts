@@ -85,6 +85,7 @@ t.test('a test of membership starts no program for local accounts outside the gr
   t.strictSame(await Promise.all(['daemon', 'bin', 'nobody'].map(isMember)), [false, false, false])
   t.strictSame(programs, ['getent group -- root'])
   t.equal(await isMember('root'), true, 'the primary group counts')
+  t.equal(await (await membershipTest('a\0b'))('root'), false, 'no group has this name')
   const provider = { find: async () => undefined, groupsOf: async () => ['root'] }
   setAccountSources(() => [nameService, provider])
   t.equal(await (await membershipTest('root'))('daemon'), true, 'another source counts')

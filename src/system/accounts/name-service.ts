@@ -122,6 +122,8 @@ export class NameService {
    * returns none for a group of a directory, which may hide its members.
    */
   async nonMembers(group: string): Promise<ReadonlySet<string>> {
+    // getent would take digits for an id, and no argument can contain a zero byte.
+    if (/^\d+$|\0/.test(group)) return new Set()
     const [name, , gid, listed = ''] = (await this.#entry('group', group))?.split(':') ?? []
     if (name !== undefined && !(await this.#isLocal('group', name))) return new Set()
     const members = new Set(listed.split(',').map((member) => member.trim()))
