@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { customAlphabet } from 'nanoid'
 import type { Origin } from '../audit/audit-event.ts'
 import { AtelierError } from '../errors.ts'
-import type { SiteImages } from '../images/site-images.ts'
+import type { ImageWork, SiteImages } from '../images/site-images.ts'
 import type { Grants } from '../placement/grants.ts'
 import type { Placement } from '../placement/placement.ts'
 import { checkWebhook } from '../deliveries/webhooks/webhook-url.ts'
@@ -54,6 +54,8 @@ interface JobsDeps {
   readonly unfinished: RunningJobs
   readonly grants: Pick<Grants, 'grantJob'>
   readonly images: Pick<SiteImages, 'choose'>
+  /** Returns the digest with which a session runs, if the work names the same image. Throws LAUNCHER_UNAVAILABLE. */
+  readonly sessionDigest: (session: string, work: ImageWork) => Promise<string | undefined>
   readonly placement: Pick<Placement, 'place'>
   /** Returns the commands that are currently allowed. */
   readonly commands: () => AllowedCommands
@@ -66,8 +68,8 @@ interface JobsDeps {
   /** Throws BAD_REQUEST if the cluster would not send what a request asks for. */
   readonly checkNotify: (user: string, request: JobRequest) => Promise<void>
   readonly scripts: SubmittedScripts
-  /** Throws BAD_REQUEST or VERSION_UNUSABLE if the job would fail before its code runs. */
-  readonly requireRunnable: (user: string, request: JobRequest) => Promise<void>
+  /** Throws BAD_REQUEST or VERSION_UNUSABLE if the job would fail before its code runs. Returns the script if it has read it. */
+  readonly requireRunnable: (user: string, request: JobRequest) => Promise<Buffer | undefined>
   readonly predecessors: Pick<Predecessors, 'resolve' | 'remaining' | 'newest'>
   /** Throws BAD_REQUEST if no server can ever meet the request of a job. */
   readonly requireServer: (job: Pick<JobRequest, 'cluster' | 'options'>) => void
@@ -137,10 +139,11 @@ export class Jobs {
       await this.#deps.checkNotify(user, request)
     }
     // The run of a schedule has the programs that the schedule keeps, so only its job can check them.
-    const checking = by === 'user' && schedule === null && this.#deps.requireRunnable(user, request)
-    // Both start a program of the user. An error about the file itself comes first.
+    const isChecked = by === 'user' && schedule === null
+    const checking = isChecked ? this.#deps.requireRunnable(user, request) : undefined
+    // An error about the file itself comes first.
     const [taken, checked] = await Promise.allSettled([
-      this.#deps.scripts.take(request, by, wish.text),
+      this.#deps.scripts.take(request, by, wish.text ?? checking?.catch(() => undefined)),
       Promise.resolve(checking),
     ])
     if (taken.status === 'rejected') throw taken.reason
@@ -161,7 +164,10 @@ export class Jobs {
       schedule,
       tick,
     }
-    const imageDigest = await this.#deps.images.choose({ ...job, imageDigest: wish.imageDigest })
+    // "Run again" chooses its version itself.
+    const inherits = session !== null && links?.repeats === undefined
+    const kept = inherits ? await this.#deps.sessionDigest(session, job) : wish.imageDigest
+    const imageDigest = await this.#deps.images.choose({ ...job, imageDigest: kept })
     return { job: { ...job, ...(imageDigest && { imageDigest }), origin }, maxUnfinished }
   }
 

@@ -4,6 +4,7 @@ import type { JobOutputAccess } from '../../../api/jobs/job-access.ts'
 import { jobChoiceRoutes } from '../../../api/jobs/job-choices.ts'
 import { jobDirectiveRoutes } from '../../../api/jobs/job-directives.ts'
 import { jobDownloadRoutes } from '../../../api/jobs/job-download.ts'
+import { jobOutputFrameRoutes } from '../../../api/jobs/job-output-frames.ts'
 import type { JobExtras } from '../../../api/jobs/job-json.ts'
 import { jobLineRoutes } from '../../../api/jobs/job-lines.ts'
 import { jobOutputEventRoutes } from '../../../api/jobs/job-output-events.ts'
@@ -60,6 +61,7 @@ import { RowCopies } from '../../../launcher/row-copies.ts'
 import type { LauncherClient } from '../../../launcher/service/client.ts'
 import { splitJobId } from '../../../launcher/service/plugin-requests.ts'
 import type { KnownPeers } from '../../../nodes/peers/known-peers.ts'
+import { findSessionDigest } from '../../../sessions/session-image.ts'
 import type { ReconcileSessions } from '../../../sessions/reconcile-sessions.ts'
 import type { Usage } from '../../../sessions/usage.ts'
 import type { Task } from '../../../system/task.ts'
@@ -190,6 +192,7 @@ function jobServices(opened: OpenedNode, deps: JobsDeps) {
     defaultCluster: externalClusters.standard,
     grants,
     images: deps.images,
+    sessionDigest: (id, job) => findSessionDigest(launcher, deps.work.sessionCache.get(id), job),
     placement: jobPlacement,
     webhookHosts: () => live.config.jobs.webhook_hosts,
     checkNotify: (user, request) =>
@@ -276,6 +279,7 @@ function addRoutes(
   })
   jobLineRoutes(api, output)
   jobDownloadRoutes(api, output)
+  jobOutputFrameRoutes(api, output)
   jobOutputEventRoutes(api, output)
   jobUsageRoutes(api, output)
   jobProgramRoutes(api, {
