@@ -1,8 +1,8 @@
 import { toReadableText } from '../../system/formats/mixed-text.ts'
 import { withoutEnd } from './line-text.ts'
 import { CHUNK, type OutputReader } from './output-reader.ts'
-import { shortenedLine, visibleLine } from './redrawn-line.ts'
-import { wholeCharacters } from './whole-characters.ts'
+import { readLines } from './read-lines.ts'
+import { visibleLine } from './redrawn-line.ts'
 
 interface OutputSearch {
   readonly text: string
@@ -21,23 +21,48 @@ export interface FoundLines {
   readonly next: number | null
 }
 
+/** The lines of a chunk that may match, and the line at which another search could continue, if there is one. */
+interface Candidates {
+  readonly lines: FoundLines['matches']
+  readonly next: number | null
+}
+
 /**
- * Searches the lines of an output in chunks of 256 KiB, until it has found enough or `isOver` is
- * true.
+ * Searches the lines of an output until it has found enough or `isOver` is true. It always finishes at least one line,
+ * because a search can continue only at the start of a line.
  */
 export async function searchLines(
   reader: OutputReader,
   { text, from, limit, isCaseSensitive, isOver }: OutputSearch,
 ): Promise<FoundLines> {
-  const size = await reader.size()
   const has = matcher(text, isCaseSensitive)
-  const cutter = await reader.before(from)
-  const matches: { line: number; text: string }[] = []
+  const matches: FoundLines['matches'][number][] = []
+  for await (const { lines, next } of readCandidates(reader, from, has)) {
+    for (const candidate of lines) {
+      if (!has(candidate.text)) continue
+      if (matches.length === limit) return { matches, next: candidate.line }
+      matches.push(candidate)
+    }
+    if (next !== null && next > from && isOver()) return { matches, next }
+  }
+  return { matches, next: null }
+}
+
+/** Reads an output from a line on, in chunks of 256 KiB. */
+async function* readCandidates(
+  reader: OutputReader,
+  from: number,
+  has: (output: string) => boolean,
+): AsyncGenerator<Candidates> {
+  const size = await reader.size()
+  let cutter = await reader.before(from)
+  let firstUnread = from
   let rest: Buffer = Buffer.alloc(0)
-  for await (const chunk of reader.chunks(cutter.at, size)) {
+  while (cutter.at < size) {
+    const chunk = await reader.bytes(cutter.at, Math.min(CHUNK, size - cutter.at))
+    if (chunk.length === 0) return
     const first = cutter.current.line
     const bytes = rest.length === 0 ? chunk : Buffer.concat([rest, chunk])
-    // The offset of the first byte. The rest of a line may be shorter than it was.
     const base = cutter.at - rest.length
     const starts = [0]
     cutter.push(chunk, (_, offset) => void starts.push(offset - base))
@@ -45,34 +70,29 @@ export async function searchLines(
     const isLast = cutter.at >= size
     const whole = isLast ? bytes : bytes.subarray(0, open)
     // Most chunks contain no match, so check the whole chunk first.
-    if (has(toReadableText(whole)) || isRedrawn(whole)) {
-      for (const [place, begin] of starts.entries()) {
-        const line = first + place
-        if (line < from || begin >= whole.length) continue
-        const raw = withoutEnd(whole.subarray(begin, starts[place + 1]))
-        const found = visibleLine(toReadableText(raw))
-        if (!has(found)) continue
-        if (matches.length === limit) return { matches, next: line }
-        matches.push({ line, text: found })
-      }
-    }
-    rest = unfinished(bytes.subarray(open))
-    if (!isLast && isOver()) return { matches, next: Math.max(from, cutter.current.line) }
+    const mayMatch = has(toReadableText(whole)) || isRedrawn(whole)
+    const lines = (mayMatch ? starts : []).flatMap((begin, index) => {
+      if (first + index < firstUnread || begin >= whole.length) return []
+      const raw = withoutEnd(whole.subarray(begin, starts[index + 1]))
+      return { line: first + index, text: visibleLine(toReadableText(raw)) }
+    })
+    const { line } = cutter.current
+    const isUnread = line >= firstUnread
+    if (isUnread) yield { lines, next: isLast ? null : line }
+    rest = isUnread && !isLast ? bytes.subarray(open) : Buffer.alloc(0)
+    if (rest.length <= CHUNK) continue
+    // A line that was redrawn very often. `readLines` remembers its text, and the index knows where it ends.
+    const [long] = (await readLines(reader, line, 1)).lines
+    yield { lines: [{ line, text: long?.text ?? '' }], next: null }
+    firstUnread = line + 1
+    cutter = await reader.lastIn(line)
+    rest = Buffer.alloc(0)
   }
-  return { matches, next: null }
 }
 
 /** True if a line may look different from its bytes. */
 function isRedrawn(bytes: Buffer): boolean {
   return /\r(?!\n)/.test(bytes.toString('latin1'))
-}
-
-/** Copies the beginning of a line, and shortens it if it was redrawn very often. */
-function unfinished(bytes: Buffer): Buffer {
-  if (bytes.length <= CHUNK) return Buffer.from(bytes)
-  const end = wholeCharacters(bytes)
-  const line = shortenedLine(toReadableText(bytes.subarray(0, end)))
-  return Buffer.concat([Buffer.from(line), bytes.subarray(end)])
 }
 
 /**

@@ -7,7 +7,8 @@ import { OutputWriter } from '../../../src/jobs/output/output-writer.ts'
 import { readLines } from '../../../src/jobs/output/read-lines.ts'
 import { shortenedLine, visibleLine } from '../../../src/jobs/output/redrawn-line.ts'
 import { NO_BYTES } from '../../../src/jobs/output/output-streams.ts'
-import { searchLines } from '../../../src/jobs/output/search-lines.ts'
+import { LINE_RECORD } from '../../../src/jobs/output/records.ts'
+import { type FoundLines, searchLines } from '../../../src/jobs/output/search-lines.ts'
 import type { JobOutput } from '../../../src/launcher/service/job.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { fc, runs } from '../../fixtures/properties.ts'
@@ -87,6 +88,34 @@ t.test(
     })
   },
 )
+
+t.test('each request of a search advances, also through a long progress bar', async (t) => {
+  await withFiles(async (files) => {
+    const bar = (name: string) => `${'\r10 % done'.repeat(100_000)}\r${name} finished`
+    const writer = await OutputWriter.open(files)
+    const text = `${bar('first')}\nunfinished\n${bar('second')}\n${bar('third')}`
+    await writer.add('stdout', Buffer.from(text)).flush()
+    await writer.close()
+    const search = { text: 'finished', limit: 10, isCaseSensitive: true, isOver: () => true }
+    const requireAllMatches = () =>
+      reading(files, async (reader) => {
+        const matches: string[] = []
+        for (let from: number | null = 0; from !== null;) {
+          const found: FoundLines = await searchLines(reader, { ...search, from })
+          matches.push(...found.matches.map((match) => `${match.line} ${match.text}`))
+          assert.ok(found.next === null || found.next > from, `it stays at line ${from}`)
+          assert.ok(found.next === null || found.next <= 3, 'the last line may still grow')
+          from = found.next
+        }
+        const all = ['0 first finished', '1 unfinished', '2 second finished', '3 third finished']
+        t.strictSame(matches, all)
+      })
+    await requireAllMatches()
+    // A full disk can leave the index incomplete.
+    await writeFile(files.lines, (await readFile(files.lines)).subarray(0, LINE_RECORD.size))
+    await requireAllMatches()
+  })
+})
 
 t.test('each stream has its own lines, but a message can replace a progress bar', async (t) => {
   await withFiles(async (files) => {
