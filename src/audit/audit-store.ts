@@ -32,6 +32,13 @@ export type AuditPage = { readonly limit: number } & (
   | { readonly after: number }
 )
 
+/** The entries that match in a part of the chain. There may be none although more follow. */
+export interface AuditPart {
+  readonly entries: readonly AuditEntry[]
+  /** The value of `before` or `after` for the next part; undefined at the end of the chain. */
+  readonly next: number | undefined
+}
+
 /** The audit log in the database. Every method throws DATABASE_UNAVAILABLE. */
 export interface AuditStore {
   end(wanted: { ids: readonly string[]; number: number | undefined }): Promise<ChainEnd>
@@ -40,7 +47,8 @@ export interface AuditStore {
    * node has continued the chain first.
    */
   append(entries: readonly AuditEntry[]): Promise<boolean>
-  list(filter: AuditFilter, page: AuditPage): Promise<readonly AuditEntry[]>
+  /** Examines a limited number of entries, so that its time does not grow with the log. */
+  list(filter: AuditFilter, page: AuditPage): Promise<AuditPart>
   /** Returns the last entry that was stored before this time. */
   lastBefore(time: Date): Promise<AuditEntry | undefined>
   /** Deletes the entries up to this number, which an entry `audit.pruned` must have announced. */
@@ -56,9 +64,9 @@ export async function* allEntries(
   after = 0,
 ): AsyncGenerator<AuditEntry> {
   for (let last: number | undefined = after; last !== undefined;) {
-    const entries = await store.list(filter, { after: last, limit: ENTRIES_AT_ONCE })
-    yield* entries
-    last = entries.at(ENTRIES_AT_ONCE - 1)?.number
+    const part: AuditPart = await store.list(filter, { after: last, limit: ENTRIES_AT_ONCE })
+    yield* part.entries
+    last = part.next
   }
 }
 

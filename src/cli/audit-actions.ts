@@ -6,6 +6,7 @@ import { allEntries, type AuditFilter } from '../audit/audit-store.ts'
 import { detailTexts } from '../audit/audit-text.ts'
 import { displayName } from '../auth/users/operator.ts'
 import { type ChainKey, chainKey } from '../audit/chain.ts'
+import { searchEntries } from '../audit/search-entries.ts'
 import { Spool } from '../audit/spool.ts'
 import { problemSentence, restoreSentence, type Verdict, verifyChain } from '../audit/verify.ts'
 import { ClusterKey } from '../auth/cluster-key.ts'
@@ -32,9 +33,9 @@ export async function listAudit(
   options: Options & AuditFilter & { readonly limit: number },
 ): Promise<void> {
   const latest = await withStore(context, readConfig(context, options), (store) =>
-    store.list(options, { before: undefined, limit: options.limit }),
+    searchEntries(store, options, { limit: options.limit }),
   )
-  const items = latest.toReversed()
+  const items = latest.entries.toReversed()
   const rows = items.map((entry) => [
     String(entry.number),
     formatTime(entry.at),

@@ -146,8 +146,10 @@ t.test('each problem has a sentence that names its entries', async (t) => {
 
 t.test('a check or an export reads each entry of a long log once', async (t) => {
   const entries = Array.from({ length: 2500 }, (_, at) => ({ number: at + 1 }) as AuditEntry)
-  const list = async (_: object, page: AuditPage) =>
-    'after' in page ? entries.slice(page.after, page.after + page.limit) : []
+  const list = async (_: object, page: AuditPage) => {
+    const part = 'after' in page ? entries.slice(page.after, page.after + page.limit) : []
+    return { entries: part, next: part.at(-1)?.number }
+  }
   const read: number[] = []
   for await (const { number } of allEntries({ list }, {}, 100)) read.push(number)
   t.strictSame([read.length, read[0], read.at(-1)], [2400, 101, 2500])

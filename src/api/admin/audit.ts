@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { detailsSchema } from '../../audit/audit-entry.ts'
 import { ACTION_FILTERS } from '../../audit/audit-event.ts'
 import type { AuditStore } from '../../audit/audit-store.ts'
+import { searchEntries } from '../../audit/search-entries.ts'
 import { pageResponse, textOrNull, time } from '../response-fields.ts'
 import type { Api } from '../api.ts'
 import { reachedUsers } from '../others.ts'
@@ -14,6 +15,8 @@ export interface AuditDeps {
 }
 
 const SORT = '-number'
+/** Time limit of one request in ms. The client continues the search with another request. */
+const SEARCH_MS = 3000
 
 const entryResponse = z
   .object({
@@ -49,6 +52,8 @@ const listAudit = {
   method: 'get',
   path: '/audit',
   summary: 'List the audit log, latest first',
+  description:
+    'A request searches for about 3 seconds, so a page may be short or empty although more entries match. Continue with `next` until it is null.',
   administrators: true,
   query: {
     ...filter,
@@ -85,12 +90,11 @@ export function auditRoutes(api: Api, { auditStore }: AuditDeps): void {
     const { limit, cursor, ...wanted } = request.query
     const selected = { ...wanted, users: await reachedUsers(request) }
     const before = cursor === undefined ? undefined : readCursor(cursor, SORT).time
-    // One extra item shows whether there is another page.
-    const found = await auditStore.list(selected, { before, limit: limit + 1 })
-    const items = found.slice(0, limit)
-    const last = found.length > limit ? items.at(-1) : undefined
-    const next = last === undefined ? null : writeCursor({ sort: SORT, time: last.number, id: '' })
-    return { status: 200, body: { items, next } }
+    const until = performance.now() + SEARCH_MS
+    const isOver = () => performance.now() > until
+    const { entries, next } = await searchEntries(auditStore, selected, { before, limit, isOver })
+    const nextCursor = next === undefined ? null : writeCursor({ sort: SORT, time: next, id: '' })
+    return { status: 200, body: { items: entries, next: nextCursor } }
   })
 
   api.add('admin', exportAudit, async (request) => {

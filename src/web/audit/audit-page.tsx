@@ -12,7 +12,7 @@ import styles from '../history/history.module.css'
 import { useAddressFilter } from '../list/use-address-filter.ts'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { usePageHeading } from '../shell/page.tsx'
-import { EmptyNote } from '../shell/texts.ts'
+import { EmptyNote, Hint } from '../shell/texts.ts'
 import { AuditFilterBar } from './audit-filter-bar.tsx'
 import { apiFilter, type AuditPageFilter, parseAuditFilter, toQuery } from './audit-filter.ts'
 import { AuditTable } from './audit-table.tsx'
@@ -42,6 +42,7 @@ function AuditList(): ReactNode {
   const { data, error, refetch } = list
   const items = data?.pages.flatMap((page) => page.items)
   const isFiltered = toQuery(filter) !== ''
+  const isSearching = isFiltered && (list.isLoading || list.isPlaceholderData)
   return (
     <>
       <AdminHead title="Audit log" heading={heading} />
@@ -65,10 +66,11 @@ function AuditList(): ReactNode {
             as={title}
           />
         ))}
+        {isSearching && <Hint role="status">Searching…</Hint>}
       </div>
       <LoadProblem title="The audit log could not be loaded" error={error} onRetry={refetch} />
       {items === undefined && error === null && <Skeleton height={240} radius="md" aria-hidden />}
-      {items?.length === 0 && (
+      {items?.length === 0 && !isSearching && (
         <EmptyNote role="status">
           {isFiltered ? 'No entry matches these filters.' : 'No entries yet.'}
         </EmptyNote>
@@ -86,9 +88,14 @@ function useAudit(filter: AuditPageFilter) {
   return useInfiniteQuery({
     queryKey: ['audit', settled],
     initialPageParam: '',
-    queryFn: ({ pageParam: cursor, signal }) => {
-      const query = toQuery({ ...apiFilter(settled), cursor })
-      return api.request<Page<AuditEntry>>('GET', `/audit?${query}`, { signal })
+    queryFn: async ({ pageParam, signal }) => {
+      // In a long log, a request may reach its time limit before it finds anything.
+      for (let cursor = pageParam; ;) {
+        const query = toQuery({ ...apiFilter(settled), cursor })
+        const page = await api.request<Page<AuditEntry>>('GET', `/audit?${query}`, { signal })
+        if (page.items.length > 0 || page.next === null) return page
+        cursor = page.next
+      }
     },
     getNextPageParam: ({ next }: Page<AuditEntry>) => next,
     placeholderData: keepPreviousData,

@@ -8,7 +8,13 @@ import {
   waitingEntry,
 } from '../../../audit/audit-entry.ts'
 import type { AuditEvent } from '../../../audit/audit-event.ts'
-import type { AuditFilter, AuditPage, AuditStore, ChainEnd } from '../../../audit/audit-store.ts'
+import type {
+  AuditFilter,
+  AuditPage,
+  AuditPart,
+  AuditStore,
+  ChainEnd,
+} from '../../../audit/audit-store.ts'
 import {
   NAMING_ACTIONS,
   type PersonalEntries,
@@ -23,6 +29,9 @@ import { PostgresStore } from '../postgres-store.ts'
 const NO_LOGIN = '4294967295'
 const INBOX_AT_ONCE = 500
 const DELETED_AT_ONCE = 10_000
+/** How many entries one statement examines. Each takes about 50 ms, far less than the timeout of statements. */
+const FILTERED_AT_ONCE = 200_000
+const SEARCHED_AT_ONCE = 20_000
 
 const iso = (column: string) =>
   `to_char(${column} at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')`
@@ -31,6 +40,12 @@ const FACTS = `'id', id, 'at', ${iso('at')}, 'action', action, 'user', user_name
 const ENTRY = `json_build_object('number', number, ${FACTS}, 'node', node, 'address', address,
   'storedAt', ${iso('stored_at')},
   'key', key, 'previous', previous, 'hash', hash)`
+
+/** The numbers of a part of the log, including both ends. */
+interface NumberRange {
+  readonly min: number
+  readonly max: number
+}
 
 export class PostgresAuditStore extends PostgresStore implements AuditStore, PersonalEntries {
   async end({ ids, number }: Parameters<AuditStore['end']>[0]): Promise<ChainEnd> {
@@ -79,11 +94,38 @@ export class PostgresAuditStore extends PostgresStore implements AuditStore, Per
     }
   }
 
-  async list(filter: AuditFilter, page: AuditPage): Promise<readonly AuditEntry[]> {
+  async list(filter: AuditFilter, page: AuditPage): Promise<AuditPart> {
+    const unread = await this.#unreadRange(page)
+    if (unread === undefined) return { entries: [], next: undefined }
+    const size = filter.search ? SEARCHED_AT_ONCE : FILTERED_AT_ONCE
+    const isAscending = 'after' in page
+    const range = isAscending
+      ? { min: unread.min, max: Math.min(unread.max, unread.min + size - 1) }
+      : { min: Math.max(unread.min, unread.max - size + 1), max: unread.max }
+    const entries = await this.#listRange(filter, range, page)
+    const end = isAscending ? 'max' : 'min'
+    const reached = entries[page.limit - 1]?.number ?? range[end]
+    return { entries, next: reached === unread[end] ? undefined : reached }
+  }
+
+  /** Returns the numbers beyond the start of a page. Asks the table, because a manipulated log may have huge gaps. */
+  async #unreadRange(page: AuditPage): Promise<NumberRange | undefined> {
+    const [after, before] = 'after' in page ? [page.after, undefined] : [undefined, page.before]
+    const [row] = await this.database.query<{ min: number | null; max: number }>(
+      `select min(number)::float8 as min, max(number)::float8 as max from atelier.audit_log
+       where number > $1 and number < $2`,
+      [after ?? 0, before ?? Number.MAX_SAFE_INTEGER],
+    )
+    return row?.min == null ? undefined : { min: row.min, max: row.max }
+  }
+
+  async #listRange(
+    filter: AuditFilter,
+    { min, max }: NumberRange,
+    page: AuditPage,
+  ): Promise<readonly AuditEntry[]> {
     const { user, users = null, action, search, from = null, to = null } = filter
     const texts = [user, action, search].map((text) => (text ? storableText(text) : null))
-    const [beyond, order, number] =
-      'after' in page ? ['>', 'asc', page.after] : ['<', 'desc', page.before ?? null]
     const has = (text: string) => `strpos(lower(${text}), lower($3)) > 0`
     const rows = await this.database.query<{ entry: AuditEntry }>(
       `select ${ENTRY} as entry from atelier.audit_log
@@ -92,17 +134,18 @@ export class PostgresAuditStore extends PostgresStore implements AuditStore, Per
          and ($3::text is null or ${has('address')} or ${has('node')}
               or exists (select from jsonb_each_text(details) where ${has('value')}))
          and ($4::timestamptz is null or at >= $4) and ($5::timestamptz is null or at < $5)
-         and ($6::bigint is null or number ${beyond} $6)
+         and number between $6 and $10
          and ($8::text[] is null or user_name = any ($8))
-       order by number ${order} limit $7`,
+       order by number ${'after' in page ? 'asc' : 'desc'} limit $7`,
       [
         ...texts,
         from,
         to,
-        number,
+        min,
         page.limit,
         users,
         user === displayName(OPERATOR) ? OPERATOR : null,
+        max,
       ],
     )
     return rows.map(({ entry }) => entry)
