@@ -316,14 +316,33 @@ export function ignoring(...codes: readonly string[]): (error: unknown) => undef
   }
 }
 
-/** Validates any input of a request. Throws BAD_REQUEST with each invalid field and what is expected. */
+/** What is wrong with one field of a request. */
+export interface InputProblem {
+  readonly path: readonly PropertyKey[]
+  readonly message: string
+}
+
+export const MAX_LISTED_PROBLEMS = 10
+/** A problem may quote keys of the request, which have any length and number. */
+const MAX_PROBLEM_LENGTH = 2000
+
+/** Validates any input of a request. Throws BAD_REQUEST with the invalid fields and what is expected. */
 export function parseInput<T>(schema: z.ZodType<T>, input: unknown): T {
   const result = schema.safeParse(input)
   if (result.success) return result.data
-  const problems = result.error.issues.map(({ path, message }) =>
-    path.length > 0 ? `${path.join('.')}: ${message}` : message,
-  )
-  throw new AtelierError('BAD_REQUEST', `${problems.join('; ')}.`)
+  throw badInput(result.error.issues)
+}
+
+/** Returns a BAD_REQUEST that lists the first problems. */
+export function badInput(problems: readonly InputProblem[]): AtelierError {
+  const listed = problems
+    .slice(0, MAX_LISTED_PROBLEMS)
+    .map(({ path, message }) => (path.length > 0 ? `${path.join('.')}: ${message}` : message))
+    .map((text) =>
+      text.length > MAX_PROBLEM_LENGTH ? `${text.slice(0, MAX_PROBLEM_LENGTH)}…` : text,
+    )
+  const more = problems.length > listed.length ? ' The request has more problems.' : ''
+  return new AtelierError('BAD_REQUEST', `${listed.join('; ')}.${more}`)
 }
 
 /** Returns the message of anything that was thrown. */

@@ -4,6 +4,7 @@ import type { Context, Middleware } from 'koa'
 import { z } from 'zod'
 import { requireScope, type Scope } from '../auth/api-token.ts'
 import { AtelierError, parseInput } from '../errors.ts'
+import { checkLargeBody } from './large-body.ts'
 import { allowedMethods } from './middleware.ts'
 import { eventStream, type EventStream, type OpenStreams } from './event-stream.ts'
 import type {
@@ -221,7 +222,7 @@ function answer(
 }
 
 /**
- * Validates the JSON body of a request. Throws BAD_REQUEST with each invalid field and what is
+ * Validates the JSON body of a request. Throws BAD_REQUEST with the invalid fields and what is
  * expected.
  */
 function parseBody<T>(ctx: Context, schema: z.ZodType<T>): T {
@@ -234,6 +235,7 @@ function parseBody<T>(ctx: Context, schema: z.ZodType<T>): T {
       'Send a JSON body with the header Content-Type: application/json.',
     )
   }
+  checkLargeBody(schema, body)
   return parseInput(schema, body)
 }
 

@@ -114,6 +114,11 @@ t.test('validates requests with the schemas of their operation', async (t) => {
     ['/shelves/a?in=en,fr', {}, /^400 .*in\.1: .*de/],
     ['/shelves/a', { ifMatch: 'x' }, /^400 .*if-match: /],
     ['/shelves/a', { title: 7 }, /^400 .*title: /],
+    [
+      '/shelves/a',
+      { title: Object.fromEntries(Array.from({ length: 10_001 }, (_, key) => [key, 0])) },
+      /^400 .*title: Too big/,
+    ],
     ['/shelves/a', { scopes: 'read,admin' }, /^403 .*FORBIDDEN_SCOPE.*the scope \\"sessions\\"/],
     ['/shelves/long', { scopes: 'read' }, /^403 /],
     ['/shelves/a', { scopes: '' }, /^401 .*NOT_SIGNED_IN/],
