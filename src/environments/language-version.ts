@@ -163,13 +163,15 @@ export function parseVersions(output: string): readonly LanguageVersion[] {
   const lines = output.split('\n')
   const folders = foldersIn(lines)
   const all = lines.flatMap((line) => parseLine(line) ?? [])
+  const automatic = automaticFolders(lines, all)
   for (const parsed of all) {
     const remembered = isEnvironment(parsed) ? folders.get(parsed.prefix) : undefined
-    const automaticIn = automaticFolders(parsed, all, lines)
+    const own = parsed.source === 'module' ? parsed.id : parsed.prefix
+    const automaticIn = automatic.get(`${parsed.language}\t${own}`)
     const version = {
       ...parsed,
       ...(remembered && { folders: remembered }),
-      ...(automaticIn.length > 0 && { automaticIn }),
+      ...(automaticIn && { automaticIn }),
     }
     const { id, language, prefix, source } = version
     const where = source === 'module' ? id : `${prefix}\t${version.version}`
@@ -190,19 +192,25 @@ function foldersIn(lines: readonly string[]): ReadonlyMap<string, readonly strin
   return folders
 }
 
-/** Returns the folders in which a version runs without a choice. A line without a prefix means the first version in PATH. */
+/**
+ * Returns the folders in which versions run without a choice, by language, a tab, and prefix or module. A line without a
+ * prefix means the first version in PATH.
+ */
 function automaticFolders(
-  { id, language, prefix, source }: LanguageVersion,
-  all: readonly LanguageVersion[],
   lines: readonly string[],
-): readonly string[] {
-  const own = source === 'module' ? id : prefix
-  const inPath = all.find((each) => each.language === language && each.source === 'path')
-  const start = `${AUTOMATIC_MARK}\t${language}\t`
-  return lines.flatMap((line) => {
-    const [folder, place] = line.startsWith(start) ? line.slice(start.length).split('\t') : []
-    return folder && (place || inPath?.prefix) === own ? [folder] : []
-  })
+  all: readonly LanguageVersion[],
+): ReadonlyMap<string, readonly string[]> {
+  const inPath = all.filter(({ source }) => source === 'path')
+  const folders = new Map<string, readonly string[]>()
+  for (const line of lines) {
+    const [mark, language, folder, place] = line.split('\t')
+    if (mark !== AUTOMATIC_MARK || !folder) continue
+    const prefix = place || inPath.find((version) => version.language === language)?.prefix
+    if (prefix === undefined) continue
+    const key = `${language}\t${prefix}`
+    folders.set(key, [...(folders.get(key) ?? []), folder])
+  }
+  return folders
 }
 
 function parseLine(line: string): LanguageVersion | undefined {

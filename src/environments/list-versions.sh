@@ -103,7 +103,7 @@ found=$(
 )
 places=$(printf '%s\n' "$found" | sed -nE 's,/(pyvenv[.]cfg|conda-meta)$,,p')
 projects=$(
-  printf '%s\n' "$found" "$places" | sed -nE 's,/(pyproject[.]toml|Pipfile|[.]venv|[.]pixi/envs/default)$,,p' | sort -u | head -n 200 |
+  printf '%s\n' "$found" "$places" | sed -nE 's,/(pyproject[.]toml|Pipfile|[.]venv|[.]pixi/envs/default)$,,p' | sort -u |
     while IFS= read -r folder; do
       if find_project_environment "$folder" && [ "$at" = "$folder" ]; then tell_automatic python "$folder" "$environment"; fi
     done
@@ -113,7 +113,7 @@ printf '%s\n' "$projects"
 {
   printf '%s\n' "$places"
   printf '%s\n' "$projects" | cut -f 4
-} | sort -u | sed -n '/./p;200q' | while IFS= read -r place; do read_environment "$place"; done
+} | sort -u | sed '/^$/d' | while IFS= read -r place; do read_environment "$place"; done
 
 find_environment "$home"
 tell_automatic python '~' "$environment"
@@ -123,7 +123,7 @@ tell_automatic python / "$environment"
   echo /
   printf '%s\n' "$found" | sed -n 's,/renv[.]lock$,,p'
   remembered_r | cut -f 1
-} | sort -u | sed -n '/./p;200q' | while IFS= read -r folder; do
+} | sort -u | sed '/^$/d' | while IFS= read -r folder; do
   (
     tell() { :; }
     find_project_r "$folder" || [ "$folder" = / ] || exit 0

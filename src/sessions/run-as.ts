@@ -6,7 +6,6 @@ import type { Need } from './helper/next-helper-step.ts'
 import type { RunAs } from '../environments/versions.ts'
 
 const LIMIT_MS = 60_000
-/** Maximum number of characters; even the longest list of versions is much shorter. */
 const MAX_PRINTED = 1_048_576
 
 /** What a script of Atelier is for, and how long it may run. */
@@ -14,6 +13,8 @@ export interface ScriptKind {
   readonly name: string
   /** In ms. */
   readonly limit?: number
+  /** After this many characters, the rest of its output is dropped. */
+  readonly maxLength?: number
   /** Whether the output so far counts if the script reaches its limit. */
   readonly partial?: boolean
   /** The default is `work`. */
@@ -63,7 +64,7 @@ export function runAsBy(
 
 /** Returns the output of a script. `read` yields it until the script ends, or until its signal reports the time limit. */
 export async function collectPrinted(
-  { limit = LIMIT_MS, partial = false }: ScriptKind,
+  { limit = LIMIT_MS, maxLength = MAX_PRINTED, partial = false }: ScriptKind,
   read: (over: AbortSignal) => AsyncIterable<string>,
 ): Promise<string> {
   let printed = ''
@@ -71,7 +72,7 @@ export async function collectPrinted(
   try {
     for await (const text of read(over)) {
       printed += text
-      if (printed.length > MAX_PRINTED) break
+      if (printed.length > maxLength) break
     }
     return printed
   } catch (error) {

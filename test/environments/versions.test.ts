@@ -99,6 +99,23 @@ t.test(
   },
 )
 
+t.test('lists all of 300 projects, with the Python and the R of each', async (t) => {
+  const folder = t.testdir()
+  r(`${folder}/path`, '4.4.1')
+  const projects = Array.from({ length: 300 }, (_, index) => `${folder}/home/project-${index}`)
+  for (const project of projects) {
+    for (const name of ['python', 'python3']) command(`${project}/.venv/bin`, name, 'exit 1')
+    writeFileSync(`${project}/.venv/pyvenv.cfg`, 'version = 3.12.4\n')
+    writeFileSync(`${project}/renv.lock`, '{"R": {"Version": "4.4.1"}}')
+  }
+  const versions = scan(folder, {})
+  const foldersOf = (language: string) =>
+    versions.flatMap((each) => (each.language === language && each.automaticIn) || []).toSorted()
+  t.equal(versions.length, 301)
+  t.strictSame(foldersOf('python'), projects.toSorted())
+  t.strictSame(foldersOf('r'), ['/', ...projects.toSorted()])
+})
+
 t.test('finds the environments in the home directory by the names of their projects', async (t) => {
   const folder = t.testdir()
   const home = join(folder, 'home')

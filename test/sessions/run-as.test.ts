@@ -82,8 +82,10 @@ t.test('after the time limit, the output so far counts only if the caller wants 
 })
 
 t.test('stops reading a script that prints more than a megabyte', async (t) => {
-  const printed = await collectPrinted({ name: 'x' }, async function* () {
+  async function* read() {
     for (let chunk = 0; chunk < 100; chunk++) yield 'y'.repeat(65_536)
-  })
-  t.equal(printed.length, 17 * 65_536)
+  }
+  t.equal((await collectPrinted({ name: 'x' }, read)).length, 17 * 65_536)
+  const all = await collectPrinted({ name: 'x', maxLength: 10_000_000 }, read)
+  t.equal(all.length, 100 * 65_536, 'unless its kind allows more')
 })

@@ -16,6 +16,9 @@ const INSTALL_MS = 300_000
 /** How long a version that a helper has found can be chosen without a new search, in ms. */
 const HELPER_CHOICE_MS = 3_600_000
 
+/** A search reaches its time limit before it prints this much, so its list is never cut. */
+const VERSIONS_SCRIPT = { name: 'versions', maxLength: 16 * 1024 * 1024 }
+
 interface IdesDeps {
   readonly homes: HomesSubject
   readonly externalClusters: ExternalClusters
@@ -33,8 +36,8 @@ export function wireIdes(
   const apps = () => new Map(Object.entries({ ...SSH_ONLY_APP, ...live.config.apps }))
   const versions = new Versions({
     places: versionPaths(config),
-    runAs: runner({ name: 'versions' }),
-    glance: runner({ name: 'versions', need: 'glance' }),
+    runAs: runner(VERSIONS_SCRIPT),
+    glance: runner({ ...VERSIONS_SCRIPT, need: 'glance' }),
     install: runner({ name: 'ipykernel', limit: INSTALL_MS, partial: true }),
     ...(homes.usesHelpers && { choiceMs: HELPER_CHOICE_MS }),
     read: (output) => ides.readVersions(output, externalClusters.standard),
