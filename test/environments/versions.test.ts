@@ -99,10 +99,10 @@ t.test(
   },
 )
 
-t.test('lists all of 300 projects, with the Python and the R of each', async (t) => {
+t.test('lists all of 210 projects, with the Python and the R of each', async (t) => {
   const folder = t.testdir()
   r(`${folder}/path`, '4.4.1')
-  const projects = Array.from({ length: 300 }, (_, index) => `${folder}/home/project-${index}`)
+  const projects = Array.from({ length: 210 }, (_, index) => `${folder}/home/project-${index}`)
   for (const project of projects) {
     for (const name of ['python', 'python3']) command(`${project}/.venv/bin`, name, 'exit 1')
     writeFileSync(`${project}/.venv/pyvenv.cfg`, 'version = 3.12.4\n')
@@ -111,7 +111,7 @@ t.test('lists all of 300 projects, with the Python and the R of each', async (t)
   const versions = scan(folder, {})
   const foldersOf = (language: string) =>
     versions.flatMap((each) => (each.language === language && each.automaticIn) || []).toSorted()
-  t.equal(versions.length, 301)
+  t.equal(versions.length, 211)
   t.strictSame(foldersOf('python'), projects.toSorted())
   t.strictSame(foldersOf('r'), ['/', ...projects.toSorted()])
 })

@@ -14,12 +14,14 @@ import type { IdeContext } from '../../src/ides/ide.ts'
 import { jupyterScript } from '../../src/ides/jupyter/jupyter-script.ts'
 import type { ChosenVersions } from '../../src/environments/language-version.ts'
 import { vscodeScript } from '../../src/ides/vscode/vscode-script.ts'
+import { until } from '../fixtures/until.ts'
 import { printer } from './fixtures/build.ts'
 
 /** Creates a session folder with a short path, because the paths of sockets are limited in length. */
 function shortPlace(t: Test): string {
   const place = mkdtempSync('/tmp/of mine-')
-  t.teardown(() => rmSync(place, { recursive: true }))
+  // The listing of kernels may still be writing.
+  t.teardown(() => rmSync(place, { recursive: true, maxRetries: 10 }))
   return place
 }
 
@@ -176,6 +178,27 @@ t.test(
     t.strictSame(JSON.parse(settings), { token: '' }, 'its pages do not contain the secret')
   },
 )
+
+t.test('Jupyter offers a kernel for each of 210 environments', async (t) => {
+  const { directory, home, context } = places(t, 'home')
+  const scratch = shortPlace(t)
+  run(jupyterScript(await printer(directory), 'lab', { ...context, versions }), scratch)
+  for (let index = 0; index < 210; index++) {
+    const environment = join(home, `project-${index}/.venv`)
+    mkdirSync(join(environment, 'bin'), { recursive: true })
+    writeFileSync(join(environment, 'bin/python3'), '', { mode: 0o755 })
+    writeFileSync(join(environment, 'pyvenv.cfg'), 'version = 3.12.4\n')
+  }
+  // The listing that began with the session may still remove kernels that it has not seen.
+  await until(() => {
+    run('/bin/sh "$ATELIER_DIRECTORY/list-kernels"', scratch, {
+      ATELIER_RUNTIME: join(scratch, 'runtime'),
+    })
+    const kernels = readdirSync(join(scratch, 'share/jupyter/kernels'))
+    return kernels.filter((name) => name.startsWith('atelier-')).length === 210
+  })
+  t.pass()
+})
 
 t.test('a folder remembers its environment until the default is chosen', async (t) => {
   const { directory, home, context } = places(t, 'home')

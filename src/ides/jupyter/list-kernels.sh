@@ -46,7 +46,7 @@ default='' listed=''
 if [ -f "$kernels/python3/label" ]; then IFS= read -r default <"$kernels/python3/label"; fi
 if [ -f "$kernels/python3/versions" ]; then IFS= read -r listed <"$kernels/python3/versions"; fi
 
-known_environments | head -n 200 | {
+known_environments | {
   written='' versions=''
   while IFS= read -r place; do
     case "$place" in *[[:cntrl:]]*) continue ;; esac
