@@ -136,6 +136,45 @@ t.test('the page Files shows tables, notebooks and code', async (t) => {
     await checkPage(t, { screenshot, page, name: 'view-notebook', complete })
   })
 
+  await t.test('a long notebook appears step by step, and all of it can be reached', async (t) => {
+    const table = (name: string) =>
+      output({ 'text/html': `<table>${`<tr><td>${name}</td></tr>`.repeat(30)}</table>` })
+    const tables = (length: number) => Array.from({ length }, (_, index) => table(`t${index + 1}`))
+    const show = async (name: string, cells: readonly object[]) => {
+      await open(name, JSON.stringify({ nbformat: 4, cells }))
+      await page.locator('td').first().waitFor()
+      return page.locator('table').count()
+    }
+    const hasTable = async (name: string) =>
+      (await page.locator(`td:text-is("${name}")`).count()) > 0
+    const more = page.getByRole('button', { name: 'Show more' })
+
+    const first = await show('long.ipynb', tables(1000))
+    t.ok(first < 50, `${first} tables at first`)
+    const complete = () => more.waitFor()
+    await checkPage(t, { screenshot, page, name: 'view-long-notebook', complete })
+    t.equal(await show('shorter.ipynb', tables(100)), first, 'as many as of a shorter notebook')
+    await until(async () => {
+      await page.keyboard.press('End')
+      return hasTable('t100')
+    })
+    t.equal(await more.count(), 0, 'scrolling reaches the end')
+
+    const outputs = tables(100).flatMap((cell) => cell.outputs)
+    const drawn = await show('one-cell.ipynb', [{ ...table(''), outputs }])
+    t.ok(drawn < 100, 'the outputs of one cell appear step by step too')
+    await more.press('Enter')
+    await page.keyboard.press('Tab')
+    t.equal(
+      await page.locator(':focus td').first().textContent(),
+      `t${drawn + 1}`,
+      'the keyboard continues at the first new table',
+    )
+    await page.getByRole('button', { name: 'Show all' }).click()
+    await until(() => hasTable('t100'))
+    t.equal(await page.locator('table').count(), 100)
+  })
+
   await t.test('code is highlighted', async (t) => {
     await open('write-samples.py')
     const complete = () => page.locator('.hljs-keyword', { hasText: 'from' }).first().waitFor()

@@ -1,13 +1,21 @@
-import { VisuallyHidden } from '@mantine/core'
-import { useMemo, type ReactNode } from 'react'
+import { Group } from '@mantine/core'
+import {
+  type ReactNode,
+  useEffect,
+  useEffectEvent,
+  useMemo,
+  useRef,
+  useState,
+  useTransition,
+} from 'react'
+import { SmallButton } from '../../../shell/buttons.tsx'
+import { Hint } from '../../../shell/texts.ts'
 import { Notes } from '../notes.tsx'
-import { Code } from '../text/code.tsx'
 import { RawText } from '../text/raw-text.tsx'
 import shared from '../view.module.css'
-import styles from './notebook.module.css'
-import { type CellOutput, parseNotebook } from './parse-notebook.ts'
-import { Omitted, Picture } from './picture.tsx'
-import { RichText } from './rich-text.tsx'
+import { CellView } from './cell-view.tsx'
+import { countAfterStep, splitIntoParts } from './notebook-parts.ts'
+import { type Notebook, parseNotebook } from './parse-notebook.ts'
 
 export function NotebookView({
   text,
@@ -27,58 +35,84 @@ export function NotebookView({
       </>
     )
   }
+  return <Cells key={path} notebook={notebook} path={path} />
+}
+
+/** Draws the cells step by step while the reader scrolls, so that the first screen does not wait for the others. */
+function Cells({ notebook, path }: { notebook: Notebook; path: string }): ReactNode {
+  const parts = useMemo(() => splitIntoParts(notebook.cells), [notebook])
+  const [{ count, focusedPart }, setDrawn] = useState<{ count: number; focusedPart?: number }>(
+    () => ({ count: countAfterStep(parts, 0) }),
+  )
+  const [isDrawingAll, startDrawingAll] = useTransition()
+  const panel = useRef<HTMLDivElement>(null)
+  // The pressed button disappears or moves below the new parts, so the keyboard must continue elsewhere.
+  useEffect(() => {
+    if (focusedPart === undefined) return
+    const part = panel.current?.querySelector<HTMLElement>(`[data-part="${focusedPart}"]`)
+    part?.setAttribute('tabindex', '-1')
+    part?.focus({ preventScroll: true })
+  }, [focusedPart])
+  const hasMore = count < parts.sizes.length
+  const nextCount = countAfterStep(parts, count)
   return (
-    <div className={shared['panel']}>
-      {notebook.cells.map(({ kind, source, count, outputs, attachments }, n) => (
-        <section key={n} aria-label={`Cell ${n + 1}`} className={styles['cell']}>
-          {kind === 'markdown' ? (
-            <RichText format="markdown" text={source} path={path} attachments={attachments} />
-          ) : (
-            <div className={styles['code']}>
-              <span className={styles['count']}>{count !== null && `[${count}]`}</span>
-              <pre tabIndex={0}>
-                <Code text={source} language={kind === 'code' ? notebook.language : ''} />
-              </pre>
-            </div>
-          )}
-          {outputs.map((output, at) => (
-            <div key={at} className={styles['output']}>
-              <Output output={output} path={path} cell={n + 1} />
-            </div>
+    <>
+      {hasMore && (
+        <Group justify="space-between" gap="xs">
+          <Hint>More appears as you scroll. To search or print the notebook, show all of it.</Hint>
+          <SmallButton
+            loading={isDrawingAll}
+            onClick={() => startDrawingAll(() => setDrawn({ count: Infinity, focusedPart: 0 }))}
+          >
+            Show all
+          </SmallButton>
+        </Group>
+      )}
+      <div ref={panel} className={shared['panel']}>
+        {parts.cells
+          .filter(({ firstPart }) => firstPart < count)
+          .map(({ cell, firstPart }, index) => (
+            <CellView
+              key={index}
+              cell={cell}
+              number={index + 1}
+              firstPart={firstPart}
+              outputCount={Math.min(cell.outputs.length, count - firstPart - 1)}
+              language={notebook.language}
+              path={path}
+            />
           ))}
-        </section>
-      ))}
-    </div>
+        {hasMore && !isDrawingAll && (
+          <NextStep
+            key={`after ${count}`}
+            onNear={() => setDrawn({ count: nextCount })}
+            onPress={() => setDrawn({ count: nextCount, focusedPart: count })}
+          />
+        )}
+      </div>
+    </>
   )
 }
 
-function Output({
-  output,
-  path,
-  cell,
-}: {
-  output: CellOutput
-  path: string
-  cell: number
-}): ReactNode {
-  switch (output.kind) {
-    case 'picture':
-      return <Picture url={output.url} alt={`Output of cell ${cell}`} name="" />
-    case 'omitted':
-      return <Omitted what={output.what} />
-    case 'markdown':
-    case 'latex':
-      return <RichText format={output.kind} text={output.text} path={path} />
-    case 'html': {
-      const plain = output.plain !== '' && <pre tabIndex={0}>{output.plain}</pre>
-      return <RichText format="html" text={output.html} path={path} fallback={plain} />
-    }
-    case 'text':
-      return (
-        <pre tabIndex={0} data-error={output.isError}>
-          {output.isError && <VisuallyHidden>Error output: </VisuallyHidden>}
-          {output.text}
-        </pre>
-      )
-  }
+/** The end of what is drawn. Keyboards and screen readers may reach it before it scrolls near the window. */
+function NextStep({ onNear, onPress }: { onNear: () => void; onPress: () => void }): ReactNode {
+  const button = useRef<HTMLButtonElement>(null)
+  const approach = useEffectEvent(() => {
+    if (document.activeElement !== button.current) onNear()
+  })
+  useEffect(() => {
+    const observer = new IntersectionObserver(
+      (entries) => {
+        if (entries.some(({ isIntersecting }) => isIntersecting)) approach()
+      },
+      { rootMargin: '100% 0px' },
+    )
+    if (button.current !== null) observer.observe(button.current)
+    return () => observer.disconnect()
+  }, [])
+  return (
+    <SmallButton ref={button} mt="md" onClick={onPress}>
+      Show more
+    </SmallButton>
+  )
 }
