@@ -16,7 +16,7 @@ export interface ProcessReading {
   /** The part of `busyMs` in which the process has started getent and id. */
   readonly lookupMs: number
   readonly residentBytes: number
-  /** JavaScript objects and buffers. */
+  /** JavaScript objects and buffers. After a garbage collection, compiled code is left out. */
   readonly heapBytes: number
   readonly descriptors: number
   /** The 99th percentile of the event loop's delay since the previous reading. */
