@@ -48,6 +48,11 @@ function AuditList(): ReactNode {
       <AdminHead title="Audit log" heading={heading} />
       <AuditFilterBar filter={filter} onChange={change} />
       <div className={styles['tools']}>
+        {isSearching && (
+          <Hint role="status" mr="auto" my="auto">
+            Searching…
+          </Hint>
+        )}
         {isFiltered && (
           <SmallButton variant="subtle" onClick={() => change(parseAuditFilter(''))}>
             Clear filters
@@ -66,7 +71,6 @@ function AuditList(): ReactNode {
             as={title}
           />
         ))}
-        {isSearching && <Hint role="status">Searching…</Hint>}
       </div>
       <LoadProblem title="The audit log could not be loaded" error={error} onRetry={refetch} />
       {items === undefined && error === null && <Skeleton height={240} radius="md" aria-hidden />}

@@ -58,7 +58,7 @@ function Cells({ notebook, path }: { notebook: Notebook; path: string }): ReactN
   return (
     <>
       {hasMore && (
-        <Group justify="space-between" gap="xs">
+        <Group justify="space-between" gap="xs" mb="xs">
           <Hint>More appears as you scroll. To search or print the notebook, show all of it.</Hint>
           <SmallButton
             loading={isDrawingAll}
