@@ -1,6 +1,7 @@
 const ESCAPE = '\u001b'
 /** Escape sequences, such as colours and window titles. */
 const SEQUENCE = String.raw`${ESCAPE}(?:\[[0-?]*[ -/]*[@-~]|\][^\u0007${ESCAPE}]*(?:\u0007|${ESCAPE}\\)?)`
+const ANY_ESCAPE = new RegExp(ESCAPE)
 const SEQUENCES = new RegExp(SEQUENCE, 'g')
 const TOKENS = new RegExp(`${SEQUENCE}|[^]`, 'gu')
 const STYLES = new RegExp(String.raw`${ESCAPE}\[[\d;:]*m`, 'g')
@@ -17,7 +18,8 @@ const STYLED = 1000
  */
 export function visibleLine(line: string): string {
   if (!line.includes('\r')) return line
-  const isStyled = line.includes(ESCAPE)
+  // V8's optimiser would move `includes` into the loop, where it reads the whole line for each redraw.
+  const isStyled = ANY_ESCAPE.test(line)
   let visible = ''
   let columns = 0
   for (let end = line.length; end >= 0;) {
