@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { LRUCache } from 'lru-cache'
 import { AtelierError } from '../../errors.ts'
 import type { JobUsage } from '../../launcher/service/job.ts'
 import type { LauncherClusters } from '../../launcher/service/launcher.ts'
@@ -99,6 +100,8 @@ export class JobOutputs {
   readonly #followed = new Map<string, Followed>()
   /** The Launcher's ids of the jobs whose long output is stored, until their end is in the database. */
   readonly #storedTwice = new Map<string, string>()
+  /** The latest of these ids whose copy is deleted. A step with an outdated row would otherwise wait for that copy forever. */
+  readonly #discarded = new LRUCache<string, true>({ max: 10_000 })
   readonly #stopping = new AbortController()
   #locking: Promise<HeldLock | undefined> | undefined
 
@@ -110,6 +113,7 @@ export class JobOutputs {
   /** Starts to follow a job if the Launcher knows it. Can be called repeatedly. */
   follow({ id, user, jobId }: FollowedJob): void {
     if (jobId === null || this.#stopping.signal.aborted || this.#followed.has(id)) return
+    if (this.#discarded.has(jobId)) return
     const files = this.#deps.filesOf(id)
     const deps = {
       runId: jobId,
@@ -181,6 +185,7 @@ export class JobOutputs {
     const runId = this.#storedTwice.get(id)
     if (runId === undefined) return
     this.#storedTwice.delete(id)
+    this.#discarded.set(runId, true)
     await this.#deps.launcher.discardOutput(runId).catch((error: unknown) => {
       this.#deps.log.debug({ err: error, job: id }, 'the copy of an output stays until it expires')
     })

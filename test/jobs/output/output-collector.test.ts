@@ -120,6 +120,8 @@ t.test('the Launcher may delete its copy only after the end of the job is record
     t.strictSame(discarded, [])
     await outputs.recorded('job')
     t.strictSame(discarded, ['L1'])
+    outputs.follow({ id: 'job', user: 'ada', jobId: 'L1' })
+    t.notOk(outputs.isFollowing('job'), 'an outdated row does not ask for the deleted copy')
     await outputs.stop()
   })
 })
