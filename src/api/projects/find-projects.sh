@@ -81,7 +81,7 @@ search() {
   shift
   timeout "$seconds" find "$@" -xdev -mindepth 1 -maxdepth 4 \
     \( -type d \( -name '.?*' ! -name .git -o -name node_modules -o -name __pycache__ -o -name site-packages -o -name venv \) -prune \) \
-    -o \( -name .git -prune -print \) -o \( -name '*.Rproj' -type f -print \) 2>/dev/null | head -n 200 |
+    -o \( -name .git -prune -print \) -o \( -name '*.Rproj' -type f -print \) 2>/dev/null | head -n 1000 |
     while IFS= read -r found; do
       case "$found" in ./*) found=$HOME/${found#./} ;; esac
       case "$found" in
