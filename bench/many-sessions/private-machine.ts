@@ -71,6 +71,11 @@ export function privateMachine(
     'passwd',
     accounts.map(({ name, uid, gid, home, shell }) => `${name}:x:${uid}:${gid}::${home}:${shell}`),
   )
+  // Without such a line, pam_unix starts a program for each account.
+  write(
+    'shadow',
+    accounts.map(({ name }) => `${name}:*:20000::::::`),
+  )
   write(
     'group',
     accounts.map(({ name, gid }) => `${name}:x:${gid}:`),
