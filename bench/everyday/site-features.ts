@@ -65,6 +65,11 @@ export const SITE_FEATURES: readonly Feature[] = [
       )
       await database.query('analyze atelier.audit_log')
       const text = `no-${inputs.word()}`
+      const search = async (cursor: string): Promise<void> => {
+        const path = `/audit?search=${text}${cursor}`
+        const { next } = await administrator.call<{ next: string | null }>('GET', path)
+        if (next !== null) await search(`&cursor=${next}`)
+      }
       return {
         plain: {
           run: () =>
@@ -72,7 +77,7 @@ export const SITE_FEATURES: readonly Feature[] = [
               `%${text}%`,
             ]),
         },
-        command: { run: () => administrator.command('audit', 'list', '--search', text) },
+        API: { run: () => search('') },
       }
     },
   },

@@ -28,6 +28,7 @@ function books(): Api {
       await next()
     },
     limited: (_ctx, next) => next(),
+    limitedUploads: (_ctx, next) => next(),
     atHolder: (_ctx, next) => next(),
     atJobsNode: (_ctx, next) => next(),
     atFallbackNode: (_ctx, next) => next(),

@@ -17,6 +17,7 @@ t.test('ends a stream that is requested while the node shuts down', async (t) =>
       await next()
     },
     limited: pass,
+    limitedUploads: pass,
     atHolder: pass,
     atJobsNode: pass,
     atFallbackNode: pass,

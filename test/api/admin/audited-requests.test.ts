@@ -37,6 +37,7 @@ function library(events: AuditEvent[]): Koa {
       clientOf: () => ({ address: '192.0.2.1' }),
     }),
     limited: pass,
+    limitedUploads: pass,
     atHolder: pass,
     atJobsNode: pass,
     atFallbackNode: pass,

@@ -96,6 +96,7 @@ class ApiNodes extends TestNodes {
         await next()
       },
       limited: (_ctx, next) => next(),
+      limitedUploads: (_ctx, next) => next(),
       atHolder: atHolder({ sessions, apiForwarder }),
       atJobsNode: (_ctx, next) => next(),
       atFallbackNode: (_ctx, next) => next(),
