@@ -25,7 +25,7 @@ import {
 import { JobFields } from './job-fields.tsx'
 import { jobsLeft, type JobsLeft } from './jobs-left.ts'
 import styles from './new-job.module.css'
-import { problemsByField } from './problems-by-field.ts'
+import { problemsByField } from '../../shell/problems-by-field.ts'
 import { readSweep } from './sweep-draft.ts'
 import { useJobChoices } from './use-job-choices.ts'
 import { type JobPrograms, useJobForm } from './use-job-form.ts'

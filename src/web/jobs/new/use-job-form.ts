@@ -30,7 +30,7 @@ import {
 import { hasDocument } from '../../../jobs/requests/job-result.ts'
 import { parseArguments } from './arguments.ts'
 import { parameterProblem } from '../../../jobs/requests/parameter-problem.ts'
-import { problemsByField } from './problems-by-field.ts'
+import { problemsByField } from '../../shell/problems-by-field.ts'
 import { type ProgramsPreview, useDirectives, usePrograms } from './use-previews.ts'
 
 export type JobPrograms = Pick<KnownRequest, 'python' | 'r' | 'cluster' | 'profile' | 'options'>

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { ApiError } from '../../../../src/web/api/api.ts'
-import { problemsByField } from '../../../../src/web/jobs/new/problems-by-field.ts'
+import { ApiError } from '../../../src/web/api/api.ts'
+import { problemsByField } from '../../../src/web/shell/problems-by-field.ts'
 
 const FIELDS = ['args', 'webhook', 'profile', 'cron'] as const
 const told = (code: string, message: string) =>

@@ -1,4 +1,4 @@
-import { ApiError } from '../../api/api.ts'
+import { ApiError } from '../api/api.ts'
 
 /** The problems that the server reports, by field where it names one. */
 interface ProblemsByField<F extends string> {
