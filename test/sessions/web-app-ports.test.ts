@@ -44,3 +44,26 @@ t.test('the ports of a kernel are left out, but not an app in the same process',
   t.same(await list(), [app.port, single.port])
   t.same(connected, [], 'a kernel and its apps get no more connections')
 })
+
+t.test('a kernel that uses unix sockets has only one port, which is left out', async (t) => {
+  const title = 'train.ipynb in thesis'
+  const kernel = { ...(await serve(t, 'python3', GREETING)), title }
+  const app = { ...(await serve(t, 'python3')), title }
+  let connections = 0
+  const ports = new WebAppPorts({
+    ports: { list: async () => [kernel, app] },
+    async connect(_session, port) {
+      connections += 1
+      const socket = connect(port, '127.0.0.1')
+      await once(socket, 'connect')
+      return socket
+    },
+  })
+  await until(async () => (await ports.list(one)).length === 1)
+  await until(async () => {
+    connections = 0
+    await ports.list(one)
+    return connections === 0
+  })
+  t.strictSame(await ports.list(one), [app])
+})

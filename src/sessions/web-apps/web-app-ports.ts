@@ -3,14 +3,23 @@ import type { JobPort } from '../../launcher/service/job.ts'
 import type { Session } from '../session.ts'
 import type { SessionPorts } from './session-ports.ts'
 
-/** A notebook kernel listens on five ports, by the protocol of Jupyter. */
+/** A notebook kernel that uses TCP listens on five ports, by the protocol of Jupyter. */
 const KERNEL_PORTS = 5
+/** Matches the title of a Python kernel. With unix sockets it still has one port, for the output of its child processes. */
+const KERNEL_TITLE = /ipykernel|\.ipynb\b/
+/** A port that stays silent this often belongs to an app in the process of a kernel. */
+const MAX_PROBES = 5
 /** How long a program has to speak first, in ms. Kernels do so immediately. */
 const PATIENCE_MS = 200
 
 /** Matches the process names of language servers, which the kernel cuts after 15 characters. */
 const LANGUAGE_SERVER =
   /^(?:language.?server|pylsp|pyls|gopls|jdtls|clangd|rust-analyzer|solargraph|metals)/
+
+interface Probe {
+  readonly isKernel: boolean
+  readonly count: number
+}
 
 interface WebAppPortsDeps {
   readonly ports: Pick<SessionPorts, 'list'>
@@ -25,8 +34,8 @@ interface WebAppPortsDeps {
  */
 export class WebAppPorts {
   readonly #deps: WebAppPortsDeps
-  /** The listeners of kernels, by session. */
-  readonly #kernels = new Map<string, ReadonlySet<string>>()
+  /** The results of the probes so far, by session and listener. */
+  readonly #probes = new Map<string, ReadonlyMap<string, Probe>>()
 
   constructor(deps: WebAppPortsDeps) {
     this.#deps = deps
@@ -36,22 +45,24 @@ export class WebAppPorts {
   async list(session: Session): Promise<readonly JobPort[]> {
     const found = await this.#deps.ports.list(session)
     const ports = found.filter(({ process }) => !LANGUAGE_SERVER.test(process))
-    const known = this.#kernels.get(session.id) ?? new Set()
-    const unknown = ports.filter(({ listener }) => !known.has(listener))
-    const speaking = await Promise.all(
-      unknown.map(async (port) => {
+    const earlier = this.#probes.get(session.id)
+    const unknown = ports.filter(({ listener }) => earlier?.get(listener)?.isKernel !== true)
+    const probes = new Map<string, Probe>()
+    await Promise.all(
+      ports.map(async (port) => {
+        const { isKernel = false, count = 0 } = earlier?.get(port.listener) ?? {}
         // Other programs may accept a single client only, so they get no connection.
-        return mayBeKernel(port, unknown) && (await this.#speaksFirst(session, port))
+        if (!isKernel && count < MAX_PROBES && mayBeKernel(port, unknown)) {
+          const speaks = await this.#speaksFirst(session, port)
+          // Both addresses of a port may have the same listener.
+          if (probes.get(port.listener)?.isKernel !== true)
+            probes.set(port.listener, { isKernel: speaks, count: count + 1 })
+        } else if (count > 0) probes.set(port.listener, { isKernel, count })
       }),
     )
-    const kernels = new Set(
-      ports
-        .filter((port) => known.has(port.listener) || speaking[unknown.indexOf(port)])
-        .map(({ listener }) => listener),
-    )
-    if (kernels.size === 0) this.#kernels.delete(session.id)
-    else this.#kernels.set(session.id, kernels)
-    return ports.filter(({ listener }) => !kernels.has(listener))
+    if (probes.size === 0) this.#probes.delete(session.id)
+    else this.#probes.set(session.id, probes)
+    return ports.filter(({ listener }) => probes.get(listener)?.isKernel !== true)
   }
 
   async #speaksFirst(session: Session, { port }: JobPort): Promise<boolean> {
@@ -69,6 +80,7 @@ export class WebAppPorts {
   }
 }
 
-function mayBeKernel({ process }: JobPort, ports: readonly JobPort[]): boolean {
+function mayBeKernel({ process, title = '' }: JobPort, ports: readonly JobPort[]): boolean {
+  if (KERNEL_TITLE.test(title)) return true
   return ports.filter((each) => each.process === process).length >= KERNEL_PORTS
 }
