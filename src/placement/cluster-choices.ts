@@ -20,6 +20,9 @@ export interface MaxResources {
   readonly defaults?: ClusterOffers['queues'][number]['defaults']
 }
 
+/** What an administrator allows a user in one session or job; null means unlimited. */
+type OwnLimits = Readonly<Record<'cpus' | 'memoryMib' | 'timeLimitSeconds' | 'gpus', number | null>>
+
 interface QueueChoice extends MaxResources {
   readonly name: string
   readonly isDefault: boolean
@@ -51,6 +54,8 @@ export interface ClusterChoice extends MaxResources {
   readonly nodeGpus?: GpuSupply & { readonly custom: boolean }
   /** True if the cluster itself judges queue, account, QOS and time limit, and may accept more than it offers. */
   readonly decides?: boolean
+  /** The user's own limits, which the maximums already include. */
+  readonly ownLimits?: OwnLimits
   /** What the user must know before working there. */
   readonly warning?: string | undefined
 }
@@ -126,6 +131,7 @@ export function clusterChoice(
     isDefault,
     available: true,
     ...whole,
+    ownLimits: toOwnLimits(limits),
     queues: queueDetails.map((queue) => queue.name),
     queueDetails: queueDetails.map((queue) => ({ ...queue, isDefault: queue.name === standard })),
     accounts: offers.accounts,
@@ -165,8 +171,13 @@ function wholeCluster({ resourceLimits }: DescribedCluster): MaxResources {
 
 const MIB = 1024 * 1024
 
+function toOwnLimits({ cpus, memoryBytes, timeLimitSeconds, gpus }: UserLimits): OwnLimits {
+  const memoryMib = memoryBytes === null ? null : Math.floor(memoryBytes / MIB)
+  return { cpus, memoryMib, timeLimitSeconds, gpus }
+}
+
 function withinLimits(most: MaxResources, limits: UserLimits): MaxResources {
-  const memoryMib = limits.memoryBytes === null ? null : Math.floor(limits.memoryBytes / MIB)
+  const { memoryMib } = toOwnLimits(limits)
   return {
     maxCpus: smaller(most.maxCpus, limits.cpus),
     maxMemoryMib: smaller(most.maxMemoryMib, memoryMib),
@@ -222,6 +233,10 @@ export function optionProblems(
   if (cluster.qos.length > 0) oneOf('qos', cluster.qos, 'QOS')
   const most = decides ? certainIn(cluster, queue) : maxResourcesIn(cluster, queue)
   const where = queue ?? cluster.name
+  const addLimit = (field: keyof OwnLimits, limit: number, words: string) => {
+    const isOwn = cluster.ownLimits?.[field] === limit
+    add(field, `${isOwn ? 'Your administrator allows you' : `${where} allows`} at most ${words}.`)
+  }
   const atMost = (
     field: 'cpus' | 'memoryMib' | 'timeLimitSeconds',
     limit: number | null,
@@ -229,7 +244,7 @@ export function optionProblems(
   ) => {
     const value = options[field] ?? null
     if (value === null || limit === null || value <= limit) return
-    add(field, `${where} allows at most ${words(limit)}.`)
+    addLimit(field, limit, words(limit))
   }
   for (const field of ELSEWHERE) {
     const isOffered = field === 'timeLimitSeconds' && cluster.timeLimits
@@ -249,7 +264,7 @@ export function optionProblems(
     else if (types.length === 0) {
       const has = known.length === 0 ? 'Leave the type out.' : `Available: ${known.join(', ')}.`
       add('gpuType', `${where} has no GPUs of the type ${gpuType}. ${has}`)
-    } else if ((gpus ?? 1) > max) add('gpus', `${where} allows at most ${formatCount(max, 'GPU')}.`)
+    } else if ((gpus ?? 1) > max) addLimit('gpus', max, formatCount(max, 'GPU'))
   }
   if (image !== null && !cluster.anyImage && !cluster.images.includes(image)) {
     const has =

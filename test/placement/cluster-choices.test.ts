@@ -68,6 +68,19 @@ t.test('a plugin without details offers the limits that it reports for all queue
   t.end()
 })
 
+t.test("names the administrator if the user's own limit is the lower one", async (t) => {
+  const limited = choice({ memory_mib: 2048, cpus: 32, gpus: 2 })
+  const messages = (options: ResourceOptions) =>
+    optionProblems(limited, options).map(({ message }) => message)
+  t.strictSame(messages({ memoryMib: 4096, cpus: 16 }), [
+    'Slurm allows at most 8 processors.',
+    'Your administrator allows you at most 2048 MiB of memory.',
+  ])
+  t.strictSame(messages({ queue: 'gpu', gpus: 3 }), [
+    'Your administrator allows you at most 2 GPUs.',
+  ])
+})
+
 t.test('offers a time limit only if the plugin names that setting', async (t) => {
   t.equal(choice().timeLimits, true)
   t.equal(choice({}, { ...described, config: [{ name: 'account' }] }).timeLimits, false)

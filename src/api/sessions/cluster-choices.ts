@@ -44,6 +44,15 @@ export const clusterResponse = z
     queues: names('The queues that you may use, if any.'),
     queueDetails: z.array(z.object({ name: z.string(), isDefault: z.boolean(), ...most })),
     ...most,
+    ownLimits: z
+      .object({
+        cpus: numberOrNull,
+        memoryMib: numberOrNull,
+        timeLimitSeconds: numberOrNull,
+        gpus: numberOrNull,
+      })
+      .optional()
+      .describe('What your administrator allows you. The maximums already include it.'),
     accounts: names('The accounts that you can charge; the default one first.'),
     qos: names('The QOS that you can choose; the default one first.'),
     images: names('The container images that you can choose.'),
