@@ -7,6 +7,7 @@ import { Hint } from '../shell/texts.ts'
 import { toCron, PRESETS, type CronChoice, type CronPreset } from './cron-choice.ts'
 import { ownTimeZone, readCron } from './cron-reading.ts'
 import styles from './schedules.module.css'
+import { listTimeZones, matchesTimeZone } from './time-zones.ts'
 import type { TimingDraft } from './timing-draft.ts'
 import { useSchedules } from './use-schedules.ts'
 
@@ -115,7 +116,10 @@ function TimeFields({ timing, onChange, problems }: TimingProps): ReactNode {
         )}
         <Select
           label="Time zone"
-          data={zones(timeZone)}
+          data={listTimeZones([timeZone, ownTimeZone()])}
+          filter={({ options, search }) =>
+            options.filter((option) => 'value' in option && matchesTimeZone(option.value, search))
+          }
           value={timeZone}
           error={problems.timeZone}
           onChange={(zone) => onChange({ timeZone: zone ?? timeZone })}
@@ -123,7 +127,6 @@ function TimeFields({ timing, onChange, problems }: TimingProps): ReactNode {
           allowDeselect={false}
           nothingFoundMessage="No matching time zone"
           maxDropdownHeight={240}
-          limit={200}
         />
       </div>
       <Reading cron={toCron(choice)} timeZone={timeZone} />
@@ -186,9 +189,4 @@ function Reading({ cron, timeZone }: { cron: string; timeZone: string }): ReactN
       )}
     </div>
   )
-}
-
-function zones(chosen: string): string[] {
-  const known = Intl.supportedValuesOf('timeZone')
-  return [...new Set([chosen, ownTimeZone(), 'UTC', ...known])]
 }
