@@ -226,7 +226,7 @@ export class Schedules {
     const environment = changed(schedule.request.environment, wish.environment)
     const edited = {
       ...schedule.request,
-      ...ofAnotherFile(wish),
+      ...ofAnotherFile(schedule.request, wish),
       ...wish,
       environment,
       notify: {
@@ -277,10 +277,15 @@ function changed(
 }
 
 /** Resets the fields that are derived from the script or command, if that changes. */
-function ofAnotherFile({ script, command, kind }: RequestEdit): object {
+function ofAnotherFile(
+  request: Schedule['request'],
+  { script, command, kind }: RequestEdit,
+): object {
   if (script === undefined && command === undefined) return {}
   const other = script == null ? { script: null } : { command: null }
-  return { ...other, name: '', kernel: null, ...(kind === undefined && { kind: undefined }) }
+  const isSame = script == null ? command === request.command : script === request.script
+  const name = isSame ? request.name : ''
+  return { ...other, name, kernel: null, ...(kind === undefined && { kind: undefined }) }
 }
 
 function isOtherKind(

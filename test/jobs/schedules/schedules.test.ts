@@ -188,6 +188,8 @@ t.test('another script or command brings its own name and kind', async (t) => {
     [{ command: 'date' }, [null, 'date', 'date', 'command', '/new/ann']],
     [{ script: '/run', kind: 'r', name: 'Own' }, ['/run', null, 'Own', 'r', '/new/ann']],
     [{ args: ['x'] }, ['/run', null, 'Own', 'r', '/new/ann']],
+    [{ script: '/run', command: null, kind: 'r' }, ['/run', null, 'Own', 'r', '/new/ann']],
+    [{ name: '' }, ['/run', null, 'run', 'r', '/new/ann']],
   ] as const) {
     const { script, command, name, kind, keptEnvironment } = (await change({ request: edit }))
       .request

@@ -252,7 +252,7 @@ function notifyOf({ mail, readers, files, webhook, webhookFormat }: JobDraft): N
 export type JobChanges = Omit<
   { readonly [K in keyof JobBody]: JobBody[K] | null },
   'name' | 'environment'
-> & { readonly environment: Readonly<Record<string, string | null>> }
+> & { readonly name: string; readonly environment: Readonly<Record<string, string | null>> }
 
 /**
  * Builds the changes that make the request of a schedule match the draft. Existing variables without a typed value keep
@@ -263,12 +263,13 @@ export function toChanges(
   known: Pick<KnownRequest, 'environmentNames' | 'kernel' | 'notify' | 'results' | 'retries'>,
   chosen: Parameters<typeof toBody>[1],
 ): JobChanges {
-  const { environment = {}, name: _, ...body } = toBody(draft, chosen)
+  const { environment = {}, name = '', ...body } = toBody(draft, chosen)
   const gone = known.environmentNames.filter((name) => !(name in environment))
   const typed = Object.entries(environment).filter(
     ([name, value]) => value !== '' || !known.environmentNames.includes(name),
   )
   return {
+    name,
     script: null,
     command: null,
     kind: kindOf(draft),

@@ -21,7 +21,7 @@ export function MoreFields({
     <>
       <TextInput
         label="Name"
-        description="Shown in lists."
+        description="Shown in the list of jobs."
         placeholder={baseName(runs) || 'File name'}
         value={draft.name}
         error={nameProblem(draft.name) ?? problems.name}
