@@ -8,6 +8,12 @@ import * as pagefind from 'pagefind'
 
 const CONTENTS = 'docs/README.md'
 const CHANGELOG = 'CHANGELOG.md'
+/** The page that nodes serve for a wrong address. */
+const NOT_FOUND = `# Page not found
+
+This version of the manual has no page at this address. Use the search, or [the contents](README.md).`
+/** How much a match counts in the search, by the folder of its page. Most readers are users. */
+const WEIGHTS = { users: 8, administrators: 0.3, reference: 0.3 }
 
 /** Writes the manual of this version into the folder `output`. The working directory must be the project's. */
 export async function buildManual(output, version) {
@@ -30,6 +36,7 @@ function configure(eleventy, version) {
   eleventy.setTemplateFormats(['md'])
   eleventy.setIncludesDirectory('site')
   eleventy.addTemplate(CHANGELOG, readFileSync(CHANGELOG, 'utf8'))
+  eleventy.addTemplate('not-found.md', NOT_FOUND, { isUnlisted: true })
   eleventy.addGlobalData('layout', 'page.njk')
   eleventy.addGlobalData('version', version)
   eleventy.addGlobalData('contents', contents())
@@ -49,6 +56,7 @@ function configure(eleventy, version) {
       text: text.replaceAll(/<[^>]*>/g, ''),
     })),
   )
+  eleventy.addFilter('weight', (page) => WEIGHTS[sourceOf(page).split('/')[1]])
   // With an anchor on the title, the search would list each page twice.
   eleventy.addFilter('served', (html, page) =>
     scrollable(withAddresses(html.replace(/<h1 [^>]*>/, '<h1>'), sourceOf(page))),

@@ -36,7 +36,11 @@ t.test('each link and picture of the served manual has its target on the node', 
   const served = readdirSync(join(WEB, 'manual'), { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.html'))
     .map((file) => `/manual/${file}`)
-  t.equal(served.length, manual.length + 1, 'all pages and the changelog')
+  t.equal(
+    served.length,
+    manual.length + 2,
+    'all pages, the changelog, and the page for wrong addresses',
+  )
   const addresses = served.flatMap((page) =>
     [...readFileSync(join(WEB, page), 'utf8').matchAll(/<\w+ [^>]*?(?:href|src)="([^"]*)"/g)]
       .map(([, link = '']) => (link.startsWith('#') ? page + link : link))
