@@ -5,6 +5,7 @@ import { ValueSelect } from '../shell/value-select.tsx'
 import styles from './admin.module.css'
 import { useCreateNotice } from './use-all-notices.ts'
 import { Problem } from '../shell/load-problem.tsx'
+import { forgetError, problemText } from '../shell/problems-by-field.ts'
 
 const SEVERITY_WORDS: Readonly<Record<Severity, string>> = {
   info: 'Info',
@@ -12,21 +13,28 @@ const SEVERITY_WORDS: Readonly<Record<Severity, string>> = {
   critical: 'Critical',
 }
 
+const LABELS = { text: 'Message', from: 'Show from' }
+const EMPTY = { text: '', severity: 'info' as Severity, from: '', until: '', dismissible: true }
+
 export function NoticeForm(): ReactNode {
   const create = useCreateNotice()
-  const [text, setText] = useState('')
-  const [severity, setSeverity] = useState<Severity>('info')
-  const [from, setFrom] = useState('')
-  const [until, setUntil] = useState('')
-  const [dismissible, setDismissible] = useState(true)
+  const [draft, setDraft] = useState(EMPTY)
+  const change = (changes: Partial<typeof EMPTY>): void => setDraft({ ...draft, ...changes })
+  const { text, severity, from, until, dismissible } = draft
+  const untilProblem = findUntilProblem(from, until)
   const submit = (event: FormEvent): void => {
     event.preventDefault()
-    if (text.trim() === '' || create.isPending) return
+    if (text.trim() === '' || untilProblem !== undefined || create.isPending) return
     const request = { text, severity, dismissible, from: timeOf(from), until: timeOf(until) }
-    create.mutate(request, { onSuccess: () => setText('') })
+    create.mutate(request, { onSuccess: () => setDraft(EMPTY) })
   }
   return (
-    <form onSubmit={submit} className={styles['form']} aria-label="New notice">
+    <form
+      onSubmit={submit}
+      onChange={forgetError(create)}
+      className={styles['form']}
+      aria-label="New notice"
+    >
       <Stack gap="md">
         <Textarea
           label="Message"
@@ -35,38 +43,41 @@ export function NoticeForm(): ReactNode {
           rows={3}
           maxLength={1000}
           value={text}
-          onChange={(event) => setText(event.currentTarget.value)}
+          onChange={(event) => change({ text: event.currentTarget.value })}
         />
-        <Group grow preventGrowOverflow={false} align="flex-end">
+        <Group grow preventGrowOverflow={false} align="flex-start">
           <ValueSelect
             label="Severity"
             description="Sets the colour"
             data={SEVERITIES.map((each) => ({ value: each, label: SEVERITY_WORDS[each] }))}
             value={severity}
-            onChange={setSeverity}
+            onChange={(value) => change({ severity: value })}
           />
           <TextInput
             type="datetime-local"
             label="Show from"
             description="Empty: now"
             value={from}
-            onChange={(event) => setFrom(event.currentTarget.value)}
+            onChange={(event) => change({ from: event.currentTarget.value })}
           />
           <TextInput
             type="datetime-local"
             label="Until"
             description="Empty: until removed"
             value={until}
-            onChange={(event) => setUntil(event.currentTarget.value)}
+            error={untilProblem}
+            onChange={(event) => change({ until: event.currentTarget.value })}
           />
         </Group>
         <Checkbox
           label="Users can dismiss it"
           checked={dismissible}
-          onChange={(event) => setDismissible(event.currentTarget.checked)}
+          onChange={(event) => change({ dismissible: event.currentTarget.checked })}
         />
         {create.error !== null && (
-          <Problem title="The notice could not be published">{create.error.message}</Problem>
+          <Problem title="The notice could not be published">
+            {problemText(create.error, LABELS)}
+          </Problem>
         )}
         <Group>
           <Button type="submit" loading={create.isPending} disabled={text.trim() === ''}>
@@ -76,6 +87,12 @@ export function NoticeForm(): ReactNode {
       </Stack>
     </form>
   )
+}
+
+function findUntilProblem(from: string, until: string): string | undefined {
+  if (until === '') return undefined
+  if (new Date(until) <= new Date()) return 'Choose a time in the future.'
+  return from !== '' && until <= from ? 'Choose a time after “Show from”.' : undefined
 }
 
 function timeOf(local: string): string | null {

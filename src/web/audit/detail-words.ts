@@ -1,6 +1,7 @@
 import type { AuditEntry } from '../../audit/audit-entry.ts'
 import type { Origin } from '../../audit/audit-event.ts'
 import { detailTexts } from '../../audit/audit-text.ts'
+import { toLabel } from '../shell/problems-by-field.ts'
 
 const LABELS = new Map([
   ['means', 'Requested with'],
@@ -29,10 +30,4 @@ export function detailWords(
     LABELS.get(name) ?? toLabel(name),
     name === 'means' ? (MEANS.get(text) ?? text) : text,
   ])
-}
-
-/** Converts `validSeconds` to `Valid seconds`. */
-function toLabel(name: string): string {
-  const words = name.replaceAll(/(?<=[a-z])[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)
-  return words.charAt(0).toUpperCase() + words.slice(1)
 }

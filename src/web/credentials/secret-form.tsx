@@ -4,6 +4,7 @@ import { useState, type ReactNode } from 'react'
 import type { SecretJson } from '../../api/credentials/secrets.ts'
 import { useServices } from '../api/services.tsx'
 import { Problem } from '../shell/load-problem.tsx'
+import { forgetError, problemText } from '../shell/problems-by-field.ts'
 
 /** Keeps the browser from changing the text, storing it, or sending it to a spelling service. */
 const VERBATIM = {
@@ -54,6 +55,7 @@ export function SecretForm({
   })
   return (
     <form
+      onChange={forgetError(save)}
       onSubmit={(event) => {
         event.preventDefault()
         save.mutate()
@@ -101,7 +103,11 @@ export function SecretForm({
           checked={!isAutomatic}
           onChange={() => setIsAutomatic(!isAutomatic)}
         />
-        {save.error && <Problem title="The secret was not saved">{save.error.message}</Problem>}
+        {save.error && (
+          <Problem title="The secret was not saved">
+            {problemText(save.error, { valueBase64: 'Value' })}
+          </Problem>
+        )}
         <Group justify="flex-end">
           <Button type="submit" loading={save.isPending}>
             Save secret

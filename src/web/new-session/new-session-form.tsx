@@ -10,7 +10,7 @@ import { nameProblem } from '../home/name-problem.ts'
 import { useApps } from '../ides/use-apps.ts'
 import dialog from '../jobs/new/new-job.module.css'
 import { PathField } from '../jobs/new/path-field.tsx'
-import { problemsByField } from '../shell/problems-by-field.ts'
+import { forgetError, problemsByField } from '../shell/problems-by-field.ts'
 import { NO_CHOICE, RESOURCE_FIELDS } from '../resources/resource-draft.ts'
 import { ResourceFields } from '../resources/resource-fields.tsx'
 import { runsElsewhere, siteImageOf, useResources } from '../resources/use-resources.ts'
@@ -104,7 +104,7 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
   }
 
   return (
-    <form ref={form} onSubmit={submit} noValidate>
+    <form ref={form} onSubmit={submit} onChange={forgetError(create)} noValidate>
       <Stack gap="md">
         <IdeChoice ides={ides} offered={offered} chosen={chosen} onChoose={setChosen} />
         <AppFields entries={entries} tried={tried} />

@@ -3,6 +3,7 @@ import { useState, type ReactNode } from 'react'
 import type { PublicationJson } from '../../api/publications/publication-json.ts'
 import { offerWords } from '../../api/publications/publication-words.ts'
 import { SmallButton } from '../shell/buttons.tsx'
+import { forgetError, problemText } from '../shell/problems-by-field.ts'
 import { showProblem } from '../shell/show-problem.ts'
 import { CopyFiles } from './publication-content.tsx'
 import { useAction } from './use-publications.ts'
@@ -20,7 +21,8 @@ export function Offer({ publication }: { publication: PublicationJson }): ReactN
         <TextInput
           label="Name among your publications"
           value={name}
-          error={accept.error?.message}
+          error={accept.error && problemText(accept.error)}
+          onInput={forgetError(accept)}
           onChange={(event) => setName(event.currentTarget.value)}
         />
         <Group gap="xs">

@@ -8,6 +8,7 @@ import { useMe } from '../api/queries.ts'
 import { useChange } from '../api/use-read.ts'
 import { DialogButtons } from '../shell/buttons.tsx'
 import { Problem } from '../shell/load-problem.tsx'
+import { forgetError, problemText } from '../shell/problems-by-field.ts'
 import { manageAddress } from './addresses.ts'
 import { ReadersField } from './readers-field.tsx'
 import { PUBLICATIONS, usePublications } from './use-publications.ts'
@@ -58,7 +59,7 @@ export function PublishDialog({
   }
   return (
     <Modal opened onClose={onClose} title="Publish" size="lg">
-      <form onSubmit={submit}>
+      <form onSubmit={submit} onChange={forgetError(publish)}>
         <Stack>
           {children}
           <TextInput
@@ -79,7 +80,9 @@ export function PublishDialog({
             readers={readers ?? existing?.managed?.readers ?? []}
             onChange={setReaders}
           />
-          {publish.error && <Problem title="It was not published">{publish.error.message}</Problem>}
+          {publish.error && (
+            <Problem title="It was not published">{problemText(publish.error)}</Problem>
+          )}
           <DialogButtons onCancel={onClose}>
             <Button
               type="submit"

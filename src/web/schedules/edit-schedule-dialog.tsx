@@ -5,7 +5,7 @@ import { nameProblem } from '../home/name-problem.ts'
 import { JobFields } from '../jobs/new/job-fields.tsx'
 import styles from '../jobs/new/new-job.module.css'
 import { JOB_FIELDS } from '../jobs/new/job-draft.ts'
-import { problemsByField } from '../shell/problems-by-field.ts'
+import { forgetError, problemsByField } from '../shell/problems-by-field.ts'
 import { useJobChoices } from '../jobs/new/use-job-choices.ts'
 import { useJobForm } from '../jobs/new/use-job-form.ts'
 import { DialogButtons } from '../shell/buttons.tsx'
@@ -77,7 +77,7 @@ function EditForm({
     change.mutate({ schedule, changes, revision }, { onSuccess: onClose })
   }
   return (
-    <form onSubmit={onSubmit} noValidate>
+    <form onSubmit={onSubmit} onChange={forgetError(change)} noValidate>
       <Stack gap="lg">
         <TextInput
           label="Name of the schedule"

@@ -7,6 +7,12 @@ interface ProblemsByField<F extends string> {
   readonly rest: string | null
 }
 
+/** The labels of fields by their names in the API. A field without one gets its name in words. */
+export type Labels = Readonly<Record<string, string>>
+
+/** Matches the words with which the API's schemas refuse a length or a number. */
+const OUT_OF_RANGE = /^Too (?:big|small): expected \w+ to (have|be) ([<>])=/
+
 /** The fields that error codes refer to. */
 const OF_CODE: Readonly<Record<string, string>> = {
   COMMAND_UNKNOWN: 'command',
@@ -21,6 +27,7 @@ const OF_CODE: Readonly<Record<string, string>> = {
 export function problemsByField<F extends string>(
   error: Error | null,
   known: readonly F[],
+  labels: Labels = {},
 ): ProblemsByField<F> {
   if (error === null) return { fields: {}, rest: null }
   const code = error instanceof ApiError ? error.code : ''
@@ -34,17 +41,42 @@ export function problemsByField<F extends string>(
   const fields: Partial<Record<F, string>> = {}
   const rest: string[] = []
   for (const part of error.message.split(/; (?=[\w.]+: )/)) {
-    const [, path = '', reported = ''] =
-      /^(?:request\.)?(?:options\.)?([\w.]+): (.*)$/s.exec(part) ?? []
-    const field = known.find((each) => each === path.split('.')[0])
-    if (field === undefined) rest.push(part)
-    else fields[field] = sentence(reported)
+    const [, name, reported = ''] =
+      /^(?:request\.)?(?:options\.)?([a-z]\w*)[\w.]*: (.*)$/s.exec(part) ?? []
+    const field = known.find((each) => each === name)
+    if (field !== undefined) fields[field] = sentence(reported)
+    else if (name === undefined) rest.push(part)
+    else rest.push(`${labels[name] ?? toLabel(name)}: ${sentence(reported)}`)
   }
-  return { fields, rest: rest.length === 0 ? null : rest.join('; ') }
+  return { fields, rest: rest.length === 0 ? null : rest.join(' ') }
+}
+
+/** Returns the message of an error, with labels in place of the API's field names. */
+export function problemText(error: Error, labels?: Labels): string {
+  return problemsByField(error, [], labels).rest ?? error.message
+}
+
+/** Returns a form's `onChange`, which removes the error of its last request when the user edits a field. */
+export function forgetError(request: { readonly isError: boolean; reset(): void }): () => void {
+  return () => {
+    if (request.isError) request.reset()
+  }
+}
+
+/** Converts `validSeconds` to `Valid seconds`. */
+export function toLabel(name: string): string {
+  return capitalized(name.replaceAll(/(?<=[a-z])[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`))
 }
 
 function sentence(text: string): string {
-  const trimmed = text.trim()
-  const upper = trimmed.charAt(0).toUpperCase() + trimmed.slice(1)
+  const plain = text
+    .trim()
+    .replace(OUT_OF_RANGE, (_, verb, sign) => `must ${verb} at ${sign === '<' ? 'most' : 'least'} `)
+  // A text such as `bob: no account` begins with a name.
+  const upper = /^\S+: /.test(plain) ? plain : capitalized(plain)
   return /[.!?]$/.test(upper) ? upper : `${upper}.`
+}
+
+function capitalized(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1)
 }

@@ -2,6 +2,7 @@ import { Button, Modal, Stack } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { DialogButtons } from './buttons.tsx'
 import { Problem } from './load-problem.tsx'
+import { type Labels, problemText } from './problems-by-field.ts'
 import { useDialogState } from './use-dialog-state.ts'
 
 export interface DialogProps {
@@ -9,7 +10,7 @@ export interface DialogProps {
   onClose: () => void
 }
 
-/** Asks for confirmation of an action, and shows its failure; calls `onGone` after the closing animation. */
+/** Asks for confirmation of an action, and shows its failure until a field changes; calls `onGone` after the closing animation. */
 export function QuestionDialog({
   title,
   children,
@@ -18,6 +19,7 @@ export function QuestionDialog({
   pending = false,
   error = null,
   problem,
+  labels,
   opened,
   onConfirm,
   onClose,
@@ -31,10 +33,11 @@ export function QuestionDialog({
   error?: Error | null
   /** The title of the error message. */
   problem?: string
+  labels?: Labels
   onConfirm: () => void
   onGone?: () => void
 }): ReactNode {
-  const [earlierError] = useDialogState(opened, error)
+  const [earlierError, setEarlierError] = useDialogState(opened, error)
   return (
     <Modal
       opened={opened}
@@ -43,10 +46,10 @@ export function QuestionDialog({
       centered
       {...(onGone !== undefined && { onExitTransitionEnd: onGone })}
     >
-      <Stack gap="md">
+      <Stack gap="md" onChange={() => setEarlierError(error)}>
         {children}
         {error !== null && error !== earlierError && (
-          <Problem title={problem}>{error.message}</Problem>
+          <Problem title={problem}>{problemText(error, labels)}</Problem>
         )}
         <DialogButtons onCancel={onClose} isQuestion>
           <Button {...(dangerous && { color: 'red.9' })} loading={pending} onClick={onConfirm}>

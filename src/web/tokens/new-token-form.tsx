@@ -8,6 +8,7 @@ import type { CreatedToken } from './token-view.ts'
 import { LIFETIMES } from './token-words.ts'
 import { useCreateToken } from './use-tokens.ts'
 import { Problem } from '../shell/load-problem.tsx'
+import { forgetError, problemText } from '../shell/problems-by-field.ts'
 
 /** The form for a new token: name, scopes and lifetime. */
 export function NewTokenForm({
@@ -34,7 +35,7 @@ export function NewTokenForm({
   }
 
   return (
-    <form onSubmit={submit} noValidate>
+    <form onSubmit={submit} onChange={forgetError(create)} noValidate>
       <Stack gap="lg">
         <TextInput
           label="Name"
@@ -61,7 +62,7 @@ export function NewTokenForm({
           </Text>
         )}
         {create.error !== null && (
-          <Problem title="The token could not be created">{create.error.message}</Problem>
+          <Problem title="The token could not be created">{problemText(create.error)}</Problem>
         )}
         <DialogButtons onCancel={onCancel}>
           <Button type="submit" loading={create.isPending}>

@@ -1,6 +1,6 @@
 import t from 'tap'
 import { ApiError } from '../../../src/web/api/api.ts'
-import { problemsByField } from '../../../src/web/shell/problems-by-field.ts'
+import { problemsByField, problemText } from '../../../src/web/shell/problems-by-field.ts'
 
 const FIELDS = ['args', 'webhook', 'profile', 'cron'] as const
 const told = (code: string, message: string) =>
@@ -27,8 +27,20 @@ t.test('shows other messages unchanged', async (t) => {
   t.same(told('BAD_REQUEST', message), { fields: {}, rest: message })
   t.same(told('BAD_REQUEST', 'body: odd; args: no.'), {
     fields: { args: 'No.' },
-    rest: 'body: odd',
+    rest: 'Body: Odd.',
   })
   t.same(told('LIMIT_REACHED', 'args: no.'), { fields: {}, rest: 'args: no.' })
   t.same(problemsByField(new Error('args: no.'), FIELDS), { fields: {}, rest: 'args: no.' })
+})
+
+t.test('names a field by its label, and a limit in plain words', async (t) => {
+  const text = (message: string) =>
+    problemText(new ApiError('BAD_REQUEST', 400, message), { users: 'User names' })
+  t.equal(text('users: bob: This user is locked.'), 'User names: bob: This user is locked.')
+  t.equal(
+    text(
+      'name: Too big: expected string to have <=100 characters; expiresInDays: Too small: expected number to be >=1.',
+    ),
+    'Name: Must have at most 100 characters. Expires in days: Must be at least 1.',
+  )
 })

@@ -25,7 +25,7 @@ import {
 import { JobFields } from './job-fields.tsx'
 import { jobsLeft, type JobsLeft } from './jobs-left.ts'
 import styles from './new-job.module.css'
-import { problemsByField } from '../../shell/problems-by-field.ts'
+import { forgetError, problemsByField } from '../../shell/problems-by-field.ts'
 import { readSweep } from './sweep-draft.ts'
 import { useJobChoices } from './use-job-choices.ts'
 import { type JobPrograms, useJobForm } from './use-job-form.ts'
@@ -103,7 +103,7 @@ export function JobForm({
     />
   )
   return (
-    <form ref={element} onSubmit={onSubmit} noValidate>
+    <form ref={element} onSubmit={onSubmit} onChange={forgetError(sending)} noValidate>
       <Stack gap="lg">
         {!scheduled && left !== null && <JobsNotice left={left} />}
         {scheduledFirst && timingFields}
