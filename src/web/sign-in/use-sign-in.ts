@@ -5,6 +5,8 @@ import type { SignInPrompt } from '../../api/sign-in/sign-in-prompt.ts'
 import type { SignInWait } from '../../api/sign-in/sign-in-wait.ts'
 import { ApiError, type Api } from '../api/api.ts'
 import { useServices } from '../api/services.tsx'
+import { storedText } from '../shell/storage.ts'
+import { awaitTurn } from './await-turn.ts'
 import { readNext, rememberNext, takeNext } from './remembered-next.ts'
 
 /**
@@ -32,6 +34,9 @@ interface Elsewhere {
 
 type Step = Elsewhere | SignInPrompt | null
 
+/** How often a sign-in begins again because its queue is gone. An upgrade restarts one node after the other. */
+const MAX_REPETITIONS = 3
+
 /**
  * Signs in, automatically if the address contains a token or an answer of the provider, and opens the page that the user wanted.
  * While a first sign-in waits for its turn, `ahead` is the number of earlier ones.
@@ -41,21 +46,26 @@ export function useSignIn(): UseMutationResult<Step, Error, SignInAttempt> & {
 } {
   const [ahead, setAhead] = useState<number>()
   const { api, news } = useServices()
-  const signIn = useMutation({
-    mutationFn: async (attempt: SignInAttempt) => {
-      const [path, body] = requestOf(attempt)
-      setAhead(undefined)
-      let elsewhere = await api.request<Step | SignInWait>('POST', path, { body })
-      while (elsewhere !== null && 'ticket' in elsewhere) {
-        const { node, ticket } = elsewhere
-        setAhead(elsewhere.ahead)
-        const queue = `/sign-in/queue?node=${encodeURIComponent(node)}`
-        elsewhere = await api.request<SignInWait | null>('POST', queue, { body: { ticket } })
+  const send = async (attempt: SignInAttempt): Promise<Step> => {
+    const [path, body] = requestOf(attempt)
+    setAhead(undefined)
+    const step = await api.request<Step | SignInWait>('POST', path, { body })
+    if (step !== null) {
+      if (!('ticket' in step)) return step
+      try {
+        await awaitTurn(api, step, setAhead)
+      } catch (error) {
+        const isLost = error instanceof ApiError && error.code === 'SIGN_IN_TIMED_OUT'
+        if (isLost && takeRepetition()) return send(toRepetition(attempt))
+        throw error
       }
-      // Otherwise a browser without the cookie would go to the provider and back for ever.
-      if (attempt.by === 'provider' && elsewhere === null) await requireCookie(api)
-      return elsewhere
-    },
+    }
+    // Otherwise a browser without the cookie would go to the provider and back for ever.
+    if (attempt.by === 'provider') await requireCookie(api)
+    return null
+  }
+  const signIn = useMutation({
+    mutationFn: send,
     onSuccess: (elsewhere) => {
       if (isPrompt(elsewhere)) return
       // Without an entry in the history, the back button skips the sign-in page, which would lead to the provider again.
@@ -86,6 +96,21 @@ export function useSignIn(): UseMutationResult<Step, Error, SignInAttempt> & {
   }, [mutate])
 
   return { ...signIn, ahead }
+}
+
+const repetitions = storedText('sessionStorage', 'atelier-sign-in-repetitions')
+
+/** Counts a repetition in this tab, and returns whether it is allowed. A browser without storage could repeat for ever. */
+function takeRepetition(): boolean {
+  const count = Number(repetitions.read()) + 1
+  repetitions.write(String(count))
+  return count <= MAX_REPETITIONS && repetitions.read() !== null
+}
+
+/** The answer of a provider works once, so its repetition begins at the provider. */
+function toRepetition(attempt: SignInAttempt): SignInAttempt {
+  if (attempt.by !== 'provider') return attempt
+  return { by: 'provider', protocol: 'saml' in attempt ? 'saml' : 'openid', mayChange: false }
 }
 
 let isEntering = false

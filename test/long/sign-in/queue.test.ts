@@ -111,4 +111,21 @@ t.test('first sign-ins wait for their turn', async (t) => {
     checked.emit('done')
     await page.getByRole('heading', { name: 'Settings', exact: true }).waitFor()
   })
+
+  await t.test('the page signs in again if a restart has emptied the queue', async (t) => {
+    const user = newStudent()
+    const { page } = await openBrowser(t)
+    let polls = 0
+    await page.route('**/api/v1/sign-in/queue?*', (route) => {
+      if (++polls === 1) return route.abort()
+      if (polls > 2) return route.continue()
+      letThrough(user)
+      return route.continue({ postData: { ticket: 'of-the-previous-start' } })
+    })
+    await page.goto(`${one}/settings`)
+    await page.locator('input[name=login]').fill(user)
+    await page.keyboard.press('Enter')
+    await page.getByRole('heading', { name: 'Settings', exact: true }).waitFor()
+    t.ok(polls >= 2)
+  })
 })
