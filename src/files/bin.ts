@@ -15,9 +15,18 @@ import {
 } from './path-text.ts'
 import { exists, moveTo, removeTree } from './changes.ts'
 import { describeEntry } from './folder-listing.ts'
+import { freePath } from './destination.ts'
 import { nameFilter } from './name-filter.ts'
 import { about, problemWith, type Verb } from './problems.ts'
-import type { BinEntry, BinPage, BinQuery, Erasure, Moved, Paths, Removal } from './protocol.ts'
+import type {
+  BinEntry,
+  BinPage,
+  BinQuery,
+  Erasure,
+  Moved,
+  Removal,
+  Restoration,
+} from './protocol.ts'
 import { makeFolderIn, share, type Shared, findSharedFolder, within } from './shared-folder.ts'
 
 /** Names in the bin are shortened to this, because the name of the file about them is longer. */
@@ -86,8 +95,10 @@ export class FileBin {
   }
 
   /** Moves entries of the bin back. */
-  async restore({ paths }: Paths): Promise<readonly Moved[]> {
-    return forEachPath(paths, 'restore', (path) => takeBack(path))
+  async restore({ paths, keepBoth }: Restoration): Promise<readonly Moved[]> {
+    return forEachPath(paths, 'restore', async (path) =>
+      takeBack(path, keepBoth ? await findFreePath(path) : undefined),
+    )
   }
 
   /** Returns where an entry of the bin was. Throws FILE_NOT_FOUND. */
@@ -203,6 +214,14 @@ async function sharedBinOf(folder: Bytes): Promise<Bin | undefined> {
     )
   }
   return { path, top: shared.top, shared }
+}
+
+/** Returns the earlier path of an entry of the bin, with a number in its name if that path is taken. */
+async function findFreePath(path: Bytes): Promise<Bytes> {
+  const { from } = await infoOf(path)
+  if (!(await exists(from))) return from
+  const isFolder = (await about(path, 'access', () => lstat(onDisk(path)))).isDirectory()
+  return freePath(posix.dirname(from), posix.basename(from), isFolder)
 }
 
 /** Moves an entry of the bin to `target` or else to where it was, and returns that path. */

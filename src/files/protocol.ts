@@ -127,6 +127,12 @@ export interface Removal extends Paths {
   readonly forGood: boolean
 }
 
+/** Entries of the bin to restore. */
+export interface Restoration extends Paths {
+  /** Whether an entry whose path is taken gets a number in its name. */
+  readonly keepBoth?: boolean
+}
+
 /** Files or folders to move or copy into a folder. */
 export interface Relocation extends Paths {
   readonly folder: string

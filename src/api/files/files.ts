@@ -158,7 +158,9 @@ const restoreFiles = {
   path: '/files/restore',
   summary: 'Move files and folders from the bin back to their places',
   description: 'The saved state of a removed session returns as a stopped session with a new id.',
-  body: paths,
+  body: paths.extend({
+    keepBoth: z.boolean().optional().describe('Whether to add a number to a name that is taken.'),
+  }),
   errors: ['LAUNCHER_UNAVAILABLE'],
   responses: { 200: { description: 'The results.', body: movedResponse } },
 } as const
@@ -258,7 +260,9 @@ export function fileRoutes(api: Api, deps: FileDeps & AuditedDeps & HomeDeps): v
     const sessions: (Moved | undefined)[] = []
     for (const path of body.paths) sessions.push(await sessionBin.restore(user, path, origin))
     const paths = body.paths.filter((_, index) => sessions[index] === undefined)
-    const files = (await move('restore', { ...request, body: { paths } })).body.items.values()
+    const files = (
+      await move('restore', { ...request, body: { ...body, paths } })
+    ).body.items.values()
     return {
       status: 200,
       body: { items: sessions.flatMap((session) => session ?? files.next().value ?? []) },

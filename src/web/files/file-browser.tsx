@@ -2,10 +2,12 @@ import { Button, Checkbox, Group, Loader, TextInput } from '@mantine/core'
 import { IconSearch } from '@tabler/icons-react'
 import { useId, useState, type KeyboardEvent, type ReactNode } from 'react'
 import { ApiError } from '../api/api.ts'
+import { SmallButton } from '../shell/buttons.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { PendingNote } from '../shell/pending-note.tsx'
 import { storedText } from '../shell/storage.ts'
 import { FinePrint } from '../shell/texts.ts'
+import { useTeams } from '../teams/use-teams.ts'
 import { Crumbs } from './crumbs.tsx'
 import { FileOptions } from './file-options.tsx'
 import type { FileEntry } from './file-view.ts'
@@ -87,6 +89,7 @@ export function FileBrowser({
   return (
     <div className={styles['browser']} role="group" aria-label={TITLES[wanted]}>
       <Crumbs path={data?.path ?? place.path} onGo={go} onHome={() => go(null)} />
+      <TeamButtons onGo={go} />
       <Group gap="sm" wrap="wrap">
         <TextInput
           className={styles['filter']}
@@ -152,6 +155,22 @@ export function FileBrowser({
         Keys: arrows to move, Enter to open, Backspace for the parent folder.
       </FinePrint>
     </div>
+  )
+}
+
+/** Leads to the user's team folders, whose links in the home appear only when a session starts. */
+function TeamButtons({ onGo }: { onGo: (path: string) => void }): ReactNode {
+  const teams = useTeams().data?.items ?? []
+  if (teams.length === 0) return null
+  return (
+    <Group role="group" aria-label="Your teams" gap="xs">
+      <FinePrint>Your teams:</FinePrint>
+      {teams.map(({ name, path }) => (
+        <SmallButton key={name} onClick={() => onGo(path)}>
+          {name}
+        </SmallButton>
+      ))}
+    </Group>
   )
 }
 

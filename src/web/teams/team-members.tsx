@@ -33,6 +33,8 @@ export function TeamMembers(props: {
 }): ReactNode {
   const { team, user, mayManage, change } = props
   const [added, setAdded] = useState({ name: '', role: 'editor' })
+  /** The member whose removal waits for a confirmation. */
+  const [removing, setRemoving] = useState<string>()
   const path = `/${team.name}`
   const about = (member: string) =>
     withSeen(`${path}/members/${encodeURIComponent(member.trim())}`, {
@@ -63,11 +65,20 @@ export function TeamMembers(props: {
             />
             <CloseButton
               aria-label={name === user ? 'Leave the team' : `Remove ${name}`}
-              disabled={!mayManage && name !== user}
-              onClick={() => change.mutate({ method: 'DELETE', path: about(name) })}
+              style={{ visibility: mayManage || name === user ? 'visible' : 'hidden' }}
+              onClick={() => setRemoving(name)}
             />
           </Group>
         ))}
+        {removing !== undefined && (
+          <ConfirmRemoval
+            key={removing}
+            team={team.name}
+            member={removing === user ? undefined : removing}
+            onConfirm={() => change.mutate({ method: 'DELETE', path: about(removing) })}
+            onClose={() => setRemoving(undefined)}
+          />
+        )}
         {mayManage && (
           <Group
             component="form"
@@ -106,5 +117,38 @@ export function TeamMembers(props: {
         </Group>
       </Stack>
     </Paper>
+  )
+}
+
+/** Asks within the open dialog before a member is removed. Without `member`, the user leaves the team. */
+function ConfirmRemoval(props: {
+  team: string
+  member: string | undefined
+  onConfirm: () => void
+  onClose: () => void
+}): ReactNode {
+  const { team, member, onConfirm, onClose } = props
+  const question =
+    member === undefined
+      ? `Leave ${team}? Only an owner or an administrator can add you again.`
+      : `Remove ${member} from ${team}?`
+  return (
+    <Group role="group" aria-label={question} gap="xs">
+      <Text flex="1 1 12rem">{question}</Text>
+      <SmallButton autoFocus onClick={onClose}>
+        Cancel
+      </SmallButton>
+      <Button
+        size="compact-md"
+        fz="sm"
+        color="red.9"
+        onClick={() => {
+          onConfirm()
+          onClose()
+        }}
+      >
+        {member === undefined ? 'Leave' : 'Remove'}
+      </Button>
+    </Group>
   )
 }

@@ -2,28 +2,18 @@ import { Anchor, Button, Checkbox, Group, Modal, Stack, Text, TextInput } from '
 import { IconUsers } from '@tabler/icons-react'
 import { type ReactNode, useState } from 'react'
 import { Link } from 'wouter'
-import type { TeamJson } from '../../api/teams/team-json.ts'
 import { useMe } from '../api/queries.ts'
-import { useChange, useRead } from '../api/use-read.ts'
+import { useChange } from '../api/use-read.ts'
 import { folderAddress } from '../files/page/addresses.ts'
 import { Problem } from '../shell/load-problem.tsx'
+import { forgetError, problemText } from '../shell/problems-by-field.ts'
 import { SmallButton } from '../shell/buttons.tsx'
 import { type TeamChange, TeamMembers } from './team-members.tsx'
-
-function useTeams(isAll: boolean) {
-  return useRead<{ mayCreate: boolean; items: TeamJson[] }>(
-    ['teams', isAll],
-    `/teams?all=${isAll}`,
-    {
-      refetchInterval: ({ state }) =>
-        state.data?.items.some((team) => team.state !== 'ready') === true && 2000,
-    },
-  )
-}
+import { useTeams } from './use-teams.ts'
 
 /** Links to the user's team folders, and the button that manages them. Shows nothing on servers without team folders. */
 export function TeamsBar(): ReactNode {
-  const { data } = useTeams(false)
+  const { data } = useTeams()
   const [isOpen, setOpen] = useState(false)
   if (data === undefined || (!data.mayCreate && data.items.length === 0 && !isOpen)) return null
   return (
@@ -59,8 +49,10 @@ function Teams(): ReactNode {
   const problem = change.error ?? error
   const isAdministrator = me?.role === 'administrator'
   return (
-    <Stack aria-busy={change.isPending}>
-      {problem !== null && <Problem>{problem.message}</Problem>}
+    <Stack aria-busy={change.isPending} onInput={forgetError(change)}>
+      {problem !== null && (
+        <Problem>{problemText(problem, { name: 'New team folder', member: 'New member' })}</Problem>
+      )}
       {data?.mayCreate === true && (
         <Group
           component="form"

@@ -20,6 +20,7 @@ export function ActionBar({
   selection,
   changes,
   result,
+  isWritable,
   onRelocate,
   onRemove,
 }: {
@@ -27,6 +28,8 @@ export function ActionBar({
   changes: Pick<FileChanges, 'removed' | 'undo' | 'forget' | 'isPending'>
   /** What the last move or copy has done. */
   result: string | null
+  /** True if the user may change the folder. */
+  isWritable: boolean
   onRelocate: (operation: 'move' | 'copy', entries: readonly FileEntry[]) => void
   onRemove: (entries: readonly FileEntry[]) => void
 }): ReactNode {
@@ -37,13 +40,17 @@ export function ActionBar({
       <div className={styles['bar']} data-active role="group" aria-label="Selected files">
         <span role="status">{size} selected</span>
         <Action label="Download" icon={IconDownload} onClick={() => download(entries())} />
-        <Action
-          label="Move…"
-          icon={IconFolderShare}
-          onClick={() => onRelocate('move', entries())}
-        />
+        {isWritable && (
+          <Action
+            label="Move…"
+            icon={IconFolderShare}
+            onClick={() => onRelocate('move', entries())}
+          />
+        )}
         <Action label="Copy…" icon={IconCopy} onClick={() => onRelocate('copy', entries())} />
-        <Action label="Remove" icon={IconTrash} onClick={() => onRemove(entries())} />
+        {isWritable && (
+          <Action label="Remove" icon={IconTrash} onClick={() => onRemove(entries())} />
+        )}
         <CloseButton aria-label="Clear the selection" title="Clear" onClick={selection.clear} />
       </div>
     )
@@ -53,7 +60,10 @@ export function ActionBar({
   return (
     <div className={styles['bar']} data-active={text !== null || undefined}>
       <span role="status" title={text ?? undefined}>
-        {text ?? 'Select files to move, copy, download or remove them.'}
+        {text ??
+          (isWritable
+            ? 'Select files to move, copy, download or remove them.'
+            : 'Select files to copy or download them.')}
       </span>
       {names !== undefined && (
         <>

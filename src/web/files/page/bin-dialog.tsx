@@ -13,6 +13,7 @@ import { SmallButton } from '../../shell/buttons.tsx'
 import { LoadProblem } from '../../shell/load-problem.tsx'
 import { showProblem } from '../../shell/show-problem.ts'
 import { Hint } from '../../shell/texts.ts'
+import { useIsReadOnly } from '../../teams/use-teams.ts'
 import { binPath, type BinResponse, readWholeBin } from './bin-query.ts'
 import { ConfirmDeletion } from './confirm-deletion.tsx'
 import { FOLDERS } from './folder-query.ts'
@@ -47,8 +48,11 @@ function Bin({ near, onChanged }: { near: string | null; onChanged: () => void }
   const { api } = useServices()
   const queries = useQueryClient()
   const now = useNow(60_000)
+  const isReadOnly = useIsReadOnly()
   /** The entries to delete after the user has confirmed it. */
   const [asked, setAsked] = useState<readonly BinEntry[] | null>(null)
+  /** The path in the bin of the entry whose name is taken. */
+  const [taken, setTaken] = useState<string>()
   const [typed, setTyped] = useState('')
   const [filter] = useDebouncedValue(typed.trim(), TYPING_MS)
   const [offset, setOffset] = useState(0)
@@ -58,7 +62,8 @@ function Bin({ near, onChanged }: { near: string | null; onChanged: () => void }
     placeholderData: keepPreviousData,
   })
   const askForAll = useMutation({
-    mutationFn: () => readWholeBin(api, { near, filter }),
+    mutationFn: async () =>
+      (await readWholeBin(api, { near, filter })).filter(({ path }) => !isReadOnly(path)),
     onSuccess: (all) => setAsked(all.length > 0 ? all : null),
     onError: (error) => showProblem('The bin could not be loaded', error),
   })
@@ -66,18 +71,28 @@ function Bin({ near, onChanged }: { near: string | null; onChanged: () => void }
     mutationFn: ({
       operation,
       entries,
+      keepBoth,
     }: {
       operation: 'restore' | 'erase'
       entries: readonly BinEntry[]
+      keepBoth?: true
     }) =>
       moveFiles(
         api,
         operation,
         entries.map(({ path }) => path),
         // The newest entry is first.
-        operation === 'erase' ? { removedUntil: entries[0]?.removedAt } : {},
+        operation === 'erase'
+          ? { removedUntil: entries[0]?.removedAt }
+          : { ...(keepBoth && { keepBoth }) },
       ),
-    onSuccess: async (items) => {
+    onSuccess: async (items, { operation, keepBoth }) => {
+      const [first] = items
+      const isTaken = operation === 'restore' && !keepBoth && first?.code === 'FILE_EXISTS'
+      setTaken(isTaken ? first.path : undefined)
+      if (isTaken) return
+      if (keepBoth && first?.newPath)
+        notifications.show({ message: `Restored as ${first.newPath}` })
       onChanged()
       report('Not everything was possible', items)
       for (const { note } of items) if (note) notifications.show({ message: note })
@@ -129,26 +144,41 @@ function Bin({ near, onChanged }: { near: string | null; onChanged: () => void }
               <Hint>
                 from {entry.from}, <Ago time={entry.removedAt} now={now} />
               </Hint>
+              {entry.path === taken && (
+                <Text size="sm" role="alert">
+                  This name is taken there. “Keep both” adds a number to the restored one.
+                </Text>
+              )}
             </span>
-            <SmallButton
-              aria-label={`Restore ${entry.name}`}
-              disabled={move.isPending}
-              onClick={() => move.mutate({ operation: 'restore', entries: [entry] })}
-            >
-              Restore
-            </SmallButton>
-            <Button
-              size="compact-md"
-              fz="sm"
-              variant="subtle"
-              color="gray"
-              c="var(--mantine-color-text)"
-              aria-label={`Delete ${entry.name} for good`}
-              disabled={move.isPending}
-              onClick={() => setAsked([entry])}
-            >
-              Delete…
-            </Button>
+            {!isReadOnly(entry.path) && (
+              <>
+                <SmallButton
+                  aria-label={`${entry.path === taken ? 'Keep both:' : 'Restore'} ${entry.name}`}
+                  disabled={move.isPending}
+                  onClick={() =>
+                    move.mutate({
+                      operation: 'restore',
+                      entries: [entry],
+                      ...(entry.path === taken && { keepBoth: true }),
+                    })
+                  }
+                >
+                  {entry.path === taken ? 'Keep both' : 'Restore'}
+                </SmallButton>
+                <Button
+                  size="compact-md"
+                  fz="sm"
+                  variant="subtle"
+                  color="gray"
+                  c="var(--mantine-color-text)"
+                  aria-label={`Delete ${entry.name} for good`}
+                  disabled={move.isPending}
+                  onClick={() => setAsked([entry])}
+                >
+                  Delete…
+                </Button>
+              </>
+            )}
           </li>
         ))}
       </ul>
@@ -156,7 +186,7 @@ function Bin({ near, onChanged }: { near: string | null; onChanged: () => void }
         <Pages offset={offset} shown={entries.length} total={total} onOffset={setOffset} />
         <Button
           variant="default"
-          disabled={move.isPending || total === 0}
+          disabled={move.isPending || entries.every(({ path }) => isReadOnly(path))}
           loading={askForAll.isPending}
           onClick={() => askForAll.mutate()}
         >

@@ -23,6 +23,7 @@ import { downloadAddress, isTextPath, versionsAddress } from './addresses.ts'
 export function EntryMenu({
   entry,
   isActive,
+  isWritable,
   ides,
   onOpen,
   onRun,
@@ -32,6 +33,8 @@ export function EntryMenu({
 }: {
   entry: FileEntry
   isActive: boolean
+  /** True if the user may change the entry's folder. */
+  isWritable: boolean
   /** The IDEs that can open a folder. */
   ides: readonly BuiltInIde[]
   onOpen: (ide: BuiltInIde) => void
@@ -95,18 +98,27 @@ export function EntryMenu({
             Versions
           </Menu.Item>
         )}
-        <Menu.Item leftSection={<IconPencil size={16} />} onClick={onRename}>
-          Rename…
-        </Menu.Item>
-        <Menu.Item leftSection={<IconFolderShare size={16} />} onClick={() => onRelocate('move')}>
-          Move…
-        </Menu.Item>
+        {isWritable && (
+          <>
+            <Menu.Item leftSection={<IconPencil size={16} />} onClick={onRename}>
+              Rename…
+            </Menu.Item>
+            <Menu.Item
+              leftSection={<IconFolderShare size={16} />}
+              onClick={() => onRelocate('move')}
+            >
+              Move…
+            </Menu.Item>
+          </>
+        )}
         <Menu.Item leftSection={<IconCopy size={16} />} onClick={() => onRelocate('copy')}>
           Copy…
         </Menu.Item>
-        <Menu.Item leftSection={<IconTrash size={16} />} onClick={onRemove}>
-          Remove
-        </Menu.Item>
+        {isWritable && (
+          <Menu.Item leftSection={<IconTrash size={16} />} onClick={onRemove}>
+            Remove
+          </Menu.Item>
+        )}
       </Menu.Dropdown>
     </Menu>
   )

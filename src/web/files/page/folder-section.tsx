@@ -71,6 +71,7 @@ export function FolderSection({
   const clusters = useSessionChoices().data
   const pages = useFolderPages({ path, filter, ...choice }, shown)
   const { data: folder, error, refetch } = pages.get(0) ?? { data: undefined, error: null }
+  const isWritable = folder?.writable !== false
   const entryAt = (row: number): FileEntry | undefined =>
     pages.get(Math.floor(row / PAGE_ENTRIES))?.data?.entries[row % PAGE_ENTRIES]
   const onShown = useCallback((next: VisibleRange) => setShown(next), [])
@@ -103,9 +104,9 @@ export function FolderSection({
     if (key === 'Backspace') {
       if (folder?.parent != null) navigate(folderAddress(folder.parent))
     } else if (entry === undefined) return false
-    else if (key === 'F2') setNaming({ kind: 'rename', entry })
-    else if (key === 'Delete') remove(selectedOr(entry))
-    else if (key === 'm') relocate('move', selectedOr(entry))
+    else if (key === 'F2' && isWritable) setNaming({ kind: 'rename', entry })
+    else if (key === 'Delete' && isWritable) remove(selectedOr(entry))
+    else if (key === 'm' && isWritable) relocate('move', selectedOr(entry))
     else if (key === 'c') relocate('copy', selectedOr(entry))
     else if (key === 'Escape' && selection.entries.size > 0) selection.clear()
     else return false
@@ -186,6 +187,7 @@ export function FolderSection({
           selection={selection}
           changes={changes}
           result={result}
+          isWritable={isWritable}
           onRelocate={relocate}
           onRemove={remove}
         />
@@ -212,6 +214,7 @@ export function FolderSection({
             <EntryMenu
               entry={entry}
               isActive={isActive}
+              isWritable={isWritable}
               ides={ides.usable}
               onOpen={(ide) => ides.open(entry.path, ide)}
               onRun={() => run(entry)}

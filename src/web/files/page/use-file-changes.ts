@@ -109,7 +109,10 @@ export async function moveFiles(
   api: ReturnType<typeof useServices>['api'],
   operation: 'remove' | 'restore' | 'erase' | 'move' | 'copy',
   paths: readonly string[],
-  more: { readonly forGood?: boolean } | Omit<Erasure, 'paths'> | Omit<Relocation, 'paths'> = {},
+  more:
+    | { readonly forGood?: boolean; readonly keepBoth?: boolean }
+    | Omit<Erasure, 'paths'>
+    | Omit<Relocation, 'paths'> = {},
 ): Promise<readonly Moved[]> {
   const all: Moved[] = []
   for (let from = 0; from < paths.length; from += MAX_PATHS) {
