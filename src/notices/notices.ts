@@ -70,10 +70,13 @@ export class Notices extends EventEmitter<{ changed: [] }> {
     return changed
   }
 
-  /** Removes a notice. Throws NOTICE_NOT_FOUND. */
-  async removeNotice(id: string): Promise<void> {
-    if (!(await this.#deps.store.remove(id))) throw new AtelierError('NOTICE_NOT_FOUND')
+  /** Removes a notice, and returns it. Throws NOTICE_NOT_FOUND. */
+  async removeNotice(id: string): Promise<Notice> {
+    const notice = (await this.#deps.store.all()).find((each) => each.id === id)
+    if (notice === undefined || !(await this.#deps.store.remove(id)))
+      throw new AtelierError('NOTICE_NOT_FOUND')
     await this.#read()
+    return notice
   }
 
   /** Handles the hint that another node has changed a notice. */

@@ -78,6 +78,10 @@ export function historyRoutes(api: Api, { history }: HistoryDeps): void {
     const owners = await requestedUsers(request, wanted)
     const query = { ...owners, kind, ide, states: state, endedFrom: from, endedBefore: to }
     if (format === 'csv') {
+      if (owners.user !== request.user) {
+        const details = { report: 'history', from: from?.toISOString(), until: to?.toISOString() }
+        request.record?.({ action: 'admin.exported', user: owners.user, details })
+      }
       const headers = { 'Content-Disposition': 'attachment; filename="atelier-history.csv"' }
       const content = Readable.from(csvOf(shownTo(request, history), query))
       return { status: 200, headers, text: { type: 'text/csv', content } }

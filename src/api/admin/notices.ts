@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { NewNotice } from '../../notices/notice.ts'
+import type { NewNotice, Notice } from '../../notices/notice.ts'
 import type { Notices } from '../../notices/notices.ts'
 import type { Api } from '../api.ts'
 import {
@@ -75,15 +75,16 @@ export function noticeRoutes(api: Api, { notices }: NoticeDeps): void {
     return { status: 200, body: { items: found.map(noticeJson) } }
   })
 
-  api.add('admin', createNotice, async ({ user, body: { from, until, ...reported } }) => {
-    const notice = { ...reported, beginsAt: from, endsAt: until }
-    return { status: 201, body: noticeJson(await notices.createNotice(user, notice)) }
+  api.add('admin', createNotice, async ({ user, body: { from, until, ...reported }, record }) => {
+    const notice = await notices.createNotice(user, { ...reported, beginsAt: from, endsAt: until })
+    record?.({ action: 'notice.published', details: noticeDetails(notice) })
+    return { status: 201, body: noticeJson(notice) }
   })
 
   api.add(
     'admin',
     changeNotice,
-    async ({ params, body: { text, severity, dismissible, ...times } }) => {
+    async ({ params, body: { text, severity, dismissible, ...times }, record }) => {
       const changes: Partial<NewNotice> = {
         ...(text !== undefined && { text }),
         ...(severity !== undefined && { severity }),
@@ -91,12 +92,20 @@ export function noticeRoutes(api: Api, { notices }: NoticeDeps): void {
         ...(times.from !== undefined && { beginsAt: times.from }),
         ...(times.until !== undefined && { endsAt: times.until }),
       }
-      return { status: 200, body: noticeJson(await notices.changeNotice(params.id, changes)) }
+      const notice = await notices.changeNotice(params.id, changes)
+      record?.({ action: 'notice.changed', details: noticeDetails(notice) })
+      return { status: 200, body: noticeJson(notice) }
     },
   )
 
-  api.add('admin', deleteNotice, async ({ params }) => {
-    await notices.removeNotice(params.id)
+  api.add('admin', deleteNotice, async ({ params, record }) => {
+    const notice = await notices.removeNotice(params.id)
+    record?.({ action: 'notice.removed', details: noticeDetails(notice) })
     return { status: 204 }
   })
+}
+
+function noticeDetails(notice: Notice) {
+  const { id, text, severity, from, until } = noticeJson(notice)
+  return { notice: id, text, severity, from, until }
 }

@@ -66,6 +66,8 @@ export function usageRoutes(api: Api, { pastUse, billRuns }: UsageDeps): void {
     const items = [...usageRows(uses, by)]
     const report = { by, from, to, items, total: usageTotal(uses) }
     if (query.format === 'json') return { status: 200, body: report }
+    const details = { report: 'usage', rows: by, group, from, until: to }
+    request.record?.({ action: 'admin.exported', user, details })
     const file = `atelier-usage-by-${by}-${from}-to-${to}.csv`
     const headers = { 'Content-Disposition': `attachment; filename="${file}"` }
     const content = Readable.from([usageCsv(report)])

@@ -5,6 +5,7 @@ import { lineOfText, queryFlag } from '../request-fields.ts'
 import {
   nodeResponse,
   nodeJson,
+  type NodeJson,
   nodesResponse,
   nodeSessionJson,
   nodeWorkResponse,
@@ -184,34 +185,41 @@ export function nodeRoutes(api: Api, { nodes, extras }: NodeDeps): void {
     return { status: 200, body: { items, jobs } }
   })
 
-  api.add('admin', drainNode, async ({ params, query, body }) => ({
-    status: 200,
-    body: nodeJson(
-      await nodes.drainNode(params.name, { ...body, seenVersion: query.drainVersion }),
-    ),
-  }))
+  api.add('admin', drainNode, async ({ params, query, body, record }) => {
+    const change = { ...body, seenVersion: query.drainVersion }
+    const node = nodeJson(await nodes.drainNode(params.name, change))
+    record?.({ action: 'node.drained', details: drainDetails(node) })
+    return { status: 200, body: node }
+  })
 
-  api.add('admin', retireNode, async ({ params, query, body }) => ({
-    status: 200,
-    body: nodeJson(
-      await nodes.retireNode(params.name, { ...body, seenVersion: query.drainVersion }),
-    ),
-  }))
+  api.add('admin', retireNode, async ({ params, query, body, record }) => {
+    const change = { ...body, seenVersion: query.drainVersion }
+    const node = nodeJson(await nodes.retireNode(params.name, change))
+    record?.({ action: 'node.retiring', details: drainDetails(node) })
+    return { status: 200, body: node }
+  })
 
-  api.add('admin', undrainNode, async ({ params, query }) => ({
-    status: 200,
-    body: nodeJson(await nodes.undrainNode(params.name, query.drainVersion)),
-  }))
+  api.add('admin', undrainNode, async ({ params, query, record }) => {
+    const node = await nodes.undrainNode(params.name, query.drainVersion)
+    record?.({ action: 'node.undrained', details: { node: params.name } })
+    return { status: 200, body: nodeJson(node) }
+  })
 
-  api.add('admin', declareNodeDead, async ({ params, query }) => {
+  api.add('admin', declareNodeDead, async ({ params, query, record }) => {
     await nodes.requireStart(params.name, query.startedAt)
     const dead = await nodes.declareNodeDead(params.name, { force: query.force === 'true' })
+    record?.({ action: 'node.declared-dead', details: { node: params.name } })
     return { status: 200, body: nodeJson(dead) }
   })
 
-  api.add('admin', removeNode, async ({ params, query }) => {
+  api.add('admin', removeNode, async ({ params, query, record }) => {
     await nodes.requireStart(params.name, query.startedAt)
     await nodes.removeNode(params.name)
+    record?.({ action: 'node.removed', details: { node: params.name } })
     return { status: 204 }
   })
+}
+
+function drainDetails({ name, deadline }: NodeJson) {
+  return { node: name, deadline: deadline?.at, reason: deadline?.reason }
 }

@@ -84,6 +84,21 @@ t.test('sign-in links and actions of administrators are in the audit log', async
   )
 })
 
+t.test('a removed notice has its text in the audit log, and an export has an entry', async (t) => {
+  const { user } = await sharedAtelier()
+  const { body } = await user.request<{ id: string }>('POST', '/api/v1/notices', { text: 'Tea' })
+  await user.request('DELETE', `/api/v1/notices/${body.id}`)
+  const [removed] = await auditEntries(user, { action: 'notice.removed', search: body.id })
+  t.equal(removed?.details['text'], 'Tea')
+  for (const path of ['history?', 'usage?', 'history?user=*&'])
+    await (await user.fetch(`/api/v1/${path}format=csv`)).text()
+  const exports = await auditEntries(user, { action: 'admin.exported' }, 2)
+  t.strictSame(
+    exports.map(({ details }) => details['report']),
+    ['usage', 'history'],
+  )
+})
+
 /** Describes each entry by its action and origin. */
 function origins(entries: readonly AuditEntry[]): readonly string[] {
   return entries.map(({ action, user, actor, address, details: { means, byToken } }) =>
