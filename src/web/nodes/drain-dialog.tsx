@@ -8,7 +8,10 @@ import { stayingWork } from './node-words.ts'
 import { useDrainNode } from './use-nodes.ts'
 
 const WITH_DEADLINE =
-  'The users of this node are told. At the deadline its sessions and jobs are stopped. The sessions start again elsewhere, or here after the undrain.'
+  'The users of this node are told. At the deadline its sessions and jobs are stopped.'
+const ELSEWHERE = 'The sessions start again elsewhere, or here after the undrain.'
+const NOWHERE =
+  'No other node accepts new sessions, so the sessions stay stopped until you undrain a node.'
 
 /** Asks for confirmation before a node is drained or its deadline is changed; calls `onGone` after the closing animation. */
 export function DrainDialog({
@@ -58,7 +61,7 @@ export function DrainDialog({
       <Text>
         {at === ''
           ? `The node will get no new sessions. ${stayingWork(node)} You can undo this at any time.`
-          : WITH_DEADLINE}
+          : `${WITH_DEADLINE} ${isLast ? NOWHERE : ELSEWHERE}`}
       </Text>
       <TextInput
         ref={field}

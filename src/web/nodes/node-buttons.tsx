@@ -11,7 +11,7 @@ import { showProblem } from '../shell/show-problem.ts'
 import { SmallButton } from '../shell/buttons.tsx'
 import styles from './nodes.module.css'
 import { DrainDialog } from './drain-dialog.tsx'
-import { isHere, nodeActions } from './node-words.ts'
+import { isHere, nodeActions, stayingWork } from './node-words.ts'
 import { useDeclareDead, useDrainNode, useRemoveNode } from './use-nodes.ts'
 
 export function NodeButtons({
@@ -23,6 +23,7 @@ export function NodeButtons({
   isLast: boolean
 }): ReactNode {
   const [draining, drain] = useDisclosure(false)
+  const [retiring, retire] = useDisclosure(false)
   const [removing, remove] = useDisclosure(false)
   const [declaring, declare] = useDisclosure(false)
   const undrain = useDrainNode('undrain')
@@ -68,6 +69,11 @@ export function NodeButtons({
             Deadline…
           </SmallButton>
         )}
+        {isHere(node) && node.retiring !== true && !isLast && (
+          <SmallButton aria-label={`Retire ${name}`} onClick={retire.open}>
+            Retire…
+          </SmallButton>
+        )}
         {actions.includes('declare-dead') && (
           <SmallButton aria-label={`Declare dead: ${name}`} onClick={declare.open}>
             Declare dead
@@ -90,9 +96,38 @@ export function NodeButtons({
         onClose={drain.close}
         onGone={keepFocus}
       />
+      <RetireDialog node={node} opened={retiring} onClose={retire.close} onGone={keepFocus} />
       <DeadDialog node={node} opened={declaring} onClose={declare.close} onGone={keepFocus} />
       <RemoveDialog node={node} opened={removing} onClose={remove.close} onGone={keepFocus} />
     </>
+  )
+}
+
+/** Asks for confirmation before a node leaves the cluster for good. */
+function RetireDialog({
+  node,
+  ...dialog
+}: DialogProps & { node: NodeJson; onGone: () => void }): ReactNode {
+  const retire = useDrainNode('retire')
+  const [seen] = useDialogState(dialog.opened, node)
+  return (
+    <QuestionDialog
+      {...dialog}
+      title={`Retire ${node.name}?`}
+      button="Retire"
+      problem={`${node.name} could not be retired`}
+      pending={retire.isPending}
+      error={retire.error}
+      onConfirm={() => retire.mutate(seen, { onSuccess: dialog.onClose })}
+    >
+      <Text>
+        The node will accept no more work. {node.sessions + node.jobs > 0 && stayingWork(node)}
+      </Text>
+      <Text>
+        When it is empty, it shows as Retired. You can then switch its server off, and the cluster
+        forgets it. Until then, “Undrain” withdraws the retirement.
+      </Text>
+    </QuestionDialog>
   )
 }
 

@@ -29,7 +29,7 @@ export function useNodeSessions(name: string): UseQueryResult<readonly NodeSessi
 }
 
 export function useDrainNode(
-  verb: 'drain' | 'undrain',
+  verb: 'drain' | 'undrain' | 'retire',
   body?: DeadlineChange,
 ): UseMutationResult<NodeJson, Error, NodeJson> {
   const { api } = useServices()
