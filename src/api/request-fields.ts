@@ -49,6 +49,14 @@ export function lineOfText(most: number) {
     .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must not contain control characters')
 }
 
+/** The fields of a request that stops a session or job. */
+export const stopFields = {
+  force: z.boolean().default(false).describe('Kill it at once, without asking it to stop first.'),
+  reason: lineOfText(200)
+    .optional()
+    .describe('For the work of another user: why you stop it. Its owner reads this.'),
+}
+
 /** Schema of a text that the items of a list must contain. */
 export const querySearch = z.string().max(200).optional()
 

@@ -4,6 +4,7 @@ import type { Sweeps } from '../jobs/groups/sweeps.ts'
 import type { Jobs } from '../jobs/jobs.ts'
 import type { WorkbenchJob } from '../jobs/workbench-job.ts'
 import type { Stopper } from '../sessions/lost-sentences.ts'
+import type { StopChoice } from '../sessions/request-stop.ts'
 import type { Session } from '../sessions/session.ts'
 import type { Precondition, Sessions } from '../sessions/sessions.ts'
 import { isByRole } from './others.ts'
@@ -16,16 +17,17 @@ export async function stopSessionFor(
   request: SignedIn,
   sessions: Pick<Sessions, 'stopSession'>,
   { id, user, name, version }: Session,
-  { force, only }: { readonly force: boolean; readonly only?: Precondition | undefined },
+  { force, reason, only }: StopChoice & { readonly only?: Precondition | undefined },
 ): Promise<Session> {
   const stopped = await sessions.stopSession(
     user,
     id,
-    { force, by: stopperOf(request, user) },
+    { force, by: stopperOf(request, user, reason) },
     only,
   )
   if (stopped.version !== version) {
-    request.record?.({ action: 'session.stopped', user, details: { session: id, name, force } })
+    const details = { session: id, name, force, ...(reason && { reason }) }
+    request.record?.({ action: 'session.stopped', user, details })
   }
   return stopped
 }
@@ -51,11 +53,12 @@ export async function stopJobFor(
   request: SignedIn,
   jobs: Pick<Jobs, 'stopJob'>,
   { id, user, name, version }: WorkbenchJob,
-  force: boolean,
+  { force, reason }: StopChoice,
 ): Promise<WorkbenchJob> {
-  const stopped = await jobs.stopJob(user, id, { force, by: stopperOf(request, user) })
+  const stopped = await jobs.stopJob(user, id, { force, by: stopperOf(request, user, reason) })
   if (stopped.version !== version || stopped.id !== id) {
-    request.record?.({ action: 'job.stopped', user, details: { job: stopped.id, name, force } })
+    const details = { job: stopped.id, name, force, ...(reason && { reason }) }
+    request.record?.({ action: 'job.stopped', user, details })
   }
   return stopped
 }
@@ -65,18 +68,20 @@ export async function stopSweepFor(
   request: SignedIn,
   sweeps: Pick<Sweeps, 'stopSweep'>,
   sweep: Sweep,
-  force: boolean,
+  { force, reason }: StopChoice,
 ): Promise<Sweep> {
   const { id, user, name, endedAt } = sweep
-  const stopped = await sweeps.stopSweep(sweep, { force, by: stopperOf(request, user) })
-  if (endedAt === null)
-    request.record?.({ action: 'job.stopped', user, details: { sweep: id, name, force } })
+  const stopped = await sweeps.stopSweep(sweep, { force, by: stopperOf(request, user, reason) })
+  const details = { sweep: id, name, force, ...(reason && { reason }) }
+  if (endedAt === null) request.record?.({ action: 'job.stopped', user, details })
   return stopped
 }
 
 /** The actor of root's `--user` is root, although the request has the user's rights. */
-function stopperOf(request: SignedIn, owner: string): Stopper {
+function stopperOf(request: SignedIn, owner: string, reason: string | undefined): Stopper {
   const { user, origin, roles } = request
   if ((origin?.actor ?? user) === owner) return 'owner'
-  return roles && isByRole(request, { user: owner }) ? { roles: roles.names } : 'administrator'
+  const actor =
+    roles && isByRole(request, { user: owner }) ? { roles: roles.names } : 'administrator'
+  return reason ? { actor, reason } : actor
 }

@@ -45,6 +45,7 @@ export interface KeepOptions {
 
 export interface StopOptions {
   readonly force?: boolean
+  readonly reason?: string
   readonly ofUser?: string
 }
 
@@ -206,7 +207,8 @@ export async function stopSession(
 ): Promise<void> {
   const sessions = await ownSessions(context, options)
   const session = await sessions.find(wanted, options.ofUser)
-  const stopped = await sessions.stop(session, options.force === true)
+  const { force = false, reason } = options
+  const stopped = await sessions.stop(session, { force, reason })
   print(context, options, { text: `${session.id}  ${stopped.state}`, json: stopped })
 }
 

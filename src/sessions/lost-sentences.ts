@@ -17,19 +17,27 @@ export function unavailableSentence({ message }: Error, cluster: string | null):
 }
 
 /** The user who stopped a session or job. It has no name, because erasing a user does not change the work of others. */
-export type Stopper = 'owner' | 'administrator' | { readonly roles: readonly string[] }
+type Actor = 'owner' | 'administrator' | { readonly roles: readonly string[] }
+
+/** The actor of a stop, with the reason that an administrator or a role has given to the owner. */
+export type Stopper = Actor | { readonly actor: Exclude<Actor, 'owner'>; readonly reason: string }
 
 /** Explains why a session or job has ended that a user stopped while its server was lost. */
 export function stoppedWhileLost(by: Stopper): string {
-  return `Stopped by ${nameOf(by)} while its server was lost.`
+  return describeStop(by, (name) => `Stopped by ${name} while its server was lost.`)
 }
 
 /** Explains to any reader which user stopped a session or job. */
 export function stoppedBy(by: Stopper, how: 'Stopped' | 'Killed'): string {
-  return `${how} by ${nameOf(by)}.`
+  return describeStop(by, (name) => `${how} by ${name}.`)
 }
 
-function nameOf(by: Stopper): string {
+function describeStop(by: Stopper, toSentence: (name: string) => string): string {
+  if (typeof by === 'string' || 'roles' in by) return toSentence(nameOf(by))
+  return `${toSentence(nameOf(by.actor))} Reason: “${by.reason}”`
+}
+
+function nameOf(by: Actor): string {
   if (by === 'owner') return 'its owner'
   if (by === 'administrator') return 'an administrator'
   return `a user with the ${by.roles.length === 1 ? 'role' : 'roles'} ${by.roles.join(', ')}`

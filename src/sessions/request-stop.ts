@@ -18,15 +18,22 @@ export interface SeenSession {
   readonly user?: string | undefined
 }
 
+/** How to stop a session or job. */
+export interface StopChoice {
+  readonly force: boolean
+  /** What the owner reads, if another user stops the work. */
+  readonly reason?: string | undefined
+}
+
 /** Stops a session for a page or the command line, and returns the API's session. It never removes the session. */
 export async function requestStop(
   send: SendRequest,
   { id, run, user }: SeenSession,
-  force: boolean,
+  { force, reason }: StopChoice,
 ): Promise<unknown> {
   const path = `/sessions/${encodeURIComponent(id)}`
   try {
-    return await send('POST', withSeen(`${path}/stop`, { run }), { body: { force } })
+    return await send('POST', withSeen(`${path}/stop`, { run }), { body: { force, reason } })
   } catch (error) {
     if (!lacksRoute(error)) throw error
   }

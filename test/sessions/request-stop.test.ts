@@ -14,9 +14,9 @@ function oldNode(state: string) {
 
 t.test('a node of release 0.5.0 stops a session, but is never asked to remove one', async (t) => {
   const [running, ended] = [oldNode('Active'), oldNode('Stopped')]
-  await requestStop(running.send, { id: 'a' }, false)
+  await requestStop(running.send, { id: 'a' }, { force: false })
   t.strictSame(running.deletions, ['/sessions/a?force=false "7"'])
-  await requestStop(ended.send, { id: 'a' }, true)
+  await requestStop(ended.send, { id: 'a' }, { force: true })
   await t.rejects(requestRemoval(ended.send, { id: 'a' }), /not upgraded yet/)
   t.strictSame(ended.deletions, [])
 })

@@ -169,6 +169,10 @@ t.test('a session says whether its owner or an administrator stopped it', async 
   t.equal(await stop('administrator', false), 'Stopped by an administrator.')
   t.equal(await stop('administrator', true), 'Killed by an administrator.')
   t.equal(await stop({ roles: ['teachers'] }, false), 'Stopped by a user with the role teachers.')
+  t.equal(
+    await stop({ actor: 'administrator', reason: 'Use the cluster Slurm' }, false),
+    'Stopped by an administrator. Reason: “Use the cluster Slurm”',
+  )
   const { id } = await lost('hal')
   t.match(await sessions.stopSession('hal', id, { force: false, by: 'administrator' }), {
     reason: 'Stopped by an administrator while its server was lost.',

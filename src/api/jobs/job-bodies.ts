@@ -4,7 +4,7 @@ import { MAX_READER_FILES } from '../../jobs/mail/reader-files.ts'
 import { HTML_FORMS, JOB_KINDS, MAX_RETRIES } from '../../jobs/workbench-job.ts'
 import { describedAs } from '../json-schemas.ts'
 import { resourceOptions } from '../../placement/resource-options.ts'
-import { lineOfText } from '../request-fields.ts'
+import { lineOfText, stopFields } from '../request-fields.ts'
 import { WEBHOOK_FORMATS } from '../../deliveries/webhooks/chat-message.ts'
 
 const text = (most: number) =>
@@ -173,7 +173,5 @@ export const runAgainBody = z
   .meta({ id: 'RunAgain', description: 'What a repetition changes.' })
 
 export const stopBody = z
-  .strictObject({
-    force: z.boolean().default(false).describe('Kill it at once, without asking it to stop first.'),
-  })
+  .strictObject(stopFields)
   .meta({ id: 'StopJob', description: 'How to stop a job.' })

@@ -248,7 +248,7 @@ export function jobRoutes(api: Api, deps: JobDeps): void {
 
   api.add('jobs', stopJob, async (request) => {
     const job = await jobFor(jobs, request, request.params.id)
-    const stopped = await stopJobFor(request, jobs, job, request.body?.force ?? false)
+    const stopped = await stopJobFor(request, jobs, job, request.body ?? { force: false })
     return { status: 202, body: shownTo(request, stopped) }
   })
 

@@ -156,7 +156,7 @@ export function sweepRoutes(api: Api, deps: SweepDeps): void {
 
   api.add('jobs', stopSweep, async (request) => {
     const sweep = await sweepFor(sweeps, request, request.params.id)
-    const stopped = await stopSweepFor(request, sweeps, sweep, request.body?.force ?? false)
+    const stopped = await stopSweepFor(request, sweeps, sweep, request.body ?? { force: false })
     return { status: 202, body: sweepJson(stopped) }
   })
 

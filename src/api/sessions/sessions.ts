@@ -16,6 +16,7 @@ import {
   queryList,
   querySearch,
   queryUser,
+  stopFields,
 } from '../request-fields.ts'
 import { checkChoice, type ClusterChoiceDeps } from './cluster-choices.ts'
 import {
@@ -158,14 +159,7 @@ const stopSessionRun = {
     'A session that has ended keeps its saved state, so the request can be repeated. Administrators with the scope "admin" can stop the sessions of other users.',
   params,
   query: seenRunQuery,
-  body: z
-    .strictObject({
-      force: z
-        .boolean()
-        .default(false)
-        .describe('Kill it at once, without asking it to stop first.'),
-    })
-    .optional(),
+  body: z.strictObject(stopFields).optional(),
   errors: ['SESSION_NOT_FOUND', 'VERSION_CONFLICT', 'STATE_CHANGED'],
   responses: {
     202: {
@@ -288,7 +282,7 @@ export function sessionRoutes(api: Api, deps: SessionDeps): void {
 
   api.add('sessions', stopSessionRun, async (request) => {
     const session = await findReached(request, request.params.id)
-    const how = { force: request.body?.force ?? false, only: requireRun(request.query.run) }
+    const how = { force: false, ...request.body, only: requireRun(request.query.run) }
     return accepted(request, await stopSessionFor(request, sessions, session, how))
   })
 

@@ -189,7 +189,7 @@ export function userChangeRoutes(
     )
     if (body?.stopWork === true) {
       const work = workOf(user.name, deps)
-      for (const job of work.jobs) await stopJobFor(request, workbenchJobs, job, false)
+      for (const job of work.jobs) await stopJobFor(request, workbenchJobs, job, { force: false })
       for (const each of work.sessions)
         await stopSessionFor(request, sessions, each, { force: false })
     }

@@ -41,10 +41,11 @@ export async function checkApp(
     }
   } finally {
     // Not by force, so that the app can return its licence.
-    if (!hasEnded(now)) await sessions.until((await sessions.stop(now, false)) ?? now, hasEnded)
+    if (!hasEnded(now))
+      await sessions.until((await sessions.stop(now, { force: false })) ?? now, hasEnded)
     // Stopping an ended session removes it, with its output.
     await reading
-    await sessions.stop(now, false)
+    await sessions.stop(now, { force: false })
   }
   const { hints, waits, output } = await reading
   const problems = [...verdict.problems, ...(now.state === 'Active' ? [] : waits), ...hints]

@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { jobTask } from '../../launcher/job-array.ts'
 import type { JobTask } from '../../launcher/service/job.ts'
+import type { StopChoice } from '../../sessions/request-stop.ts'
 import { CommandFailure } from '../failure.ts'
 import { ApiCalls } from './api-calls.ts'
 import type { Outage } from './outage.ts'
@@ -147,9 +148,9 @@ export class OwnJobs extends ApiCalls {
   }
 
   /** Stops a job, which may take a moment to end. */
-  async stop({ id }: Pick<OwnJob, 'id'>, force: boolean): Promise<OwnJob> {
+  async stop({ id }: Pick<OwnJob, 'id'>, choice: StopChoice): Promise<OwnJob> {
     const path = `/api/v1/jobs/${encodeURIComponent(id)}/stop`
-    return jobBody.parse(await this.client.request('POST', path, { force }))
+    return jobBody.parse(await this.client.request('POST', path, choice))
   }
 
   async tasks(id: string): Promise<readonly JobTask[]> {

@@ -3,7 +3,12 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import type { StartJson } from '../../api/sessions/session-json.ts'
 import { BUSY_SIGNS } from '../../sessions/idle/busy-cause.ts'
-import { requestRemoval, requestStop, type SendRequest } from '../../sessions/request-stop.ts'
+import {
+  requestRemoval,
+  requestStop,
+  type SendRequest,
+  type StopChoice,
+} from '../../sessions/request-stop.ts'
 import { withSeen } from '../../system/seen-query.ts'
 import { formatTime } from '../../system/formats/format-time.ts'
 import { ownCommand } from '../../system/own-command.ts'
@@ -124,7 +129,8 @@ export class OwnSessions extends ApiCalls {
     }
     const path = withSeen(`/api/v1/sessions/${session.id}/restart`, { run: session.run })
     const hasEnded = ({ state }: OwnSession) => state === 'Stopped' || state === 'Failed'
-    if (!hasEnded(session)) await this.until(await this.stop(session, false), hasEnded, signal)
+    if (!hasEnded(session))
+      await this.until(await this.stop(session, { force: false }), hasEnded, signal)
     return sessionBody.parse(await this.client.request('POST', path, { profile }))
   }
 
@@ -177,8 +183,8 @@ export class OwnSessions extends ApiCalls {
   }
 
   /** Stops a session. One that has ended stays as it is. */
-  async stop(session: OwnSession, force: boolean): Promise<OwnSession> {
-    return sessionBody.parse(await requestStop(this.#send, session, force))
+  async stop(session: OwnSession, choice: StopChoice): Promise<OwnSession> {
+    return sessionBody.parse(await requestStop(this.#send, session, choice))
   }
 
   /** Removes a session that has ended. */

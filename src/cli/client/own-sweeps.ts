@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { z } from 'zod'
 import type { SweepTable } from '../../jobs/groups/sweep-values.ts'
+import type { StopChoice } from '../../sessions/request-stop.ts'
 import { ApiCalls } from './api-calls.ts'
 
 export const sweepCounts = z.looseObject({
@@ -64,8 +65,8 @@ export class OwnSweeps extends ApiCalls {
     return z.object({ items: z.array(codeVersion).default([]) }).parse(response).items
   }
 
-  async stop(id: string, force: boolean): Promise<OwnSweep> {
-    return sweepBody.parse(await this.client.request('POST', `${pathOf(id)}/stop`, { force }))
+  async stop(id: string, choice: StopChoice): Promise<OwnSweep> {
+    return sweepBody.parse(await this.client.request('POST', `${pathOf(id)}/stop`, choice))
   }
 
   async runAgain(

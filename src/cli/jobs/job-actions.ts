@@ -54,6 +54,7 @@ export interface ShowOptions {
 
 export interface StopOptions {
   readonly force?: boolean
+  readonly reason?: string
   readonly task?: string
 }
 
@@ -309,11 +310,11 @@ export async function stopJobs(
 ): Promise<void> {
   const clients = await connectJobs(context, options)
   const { jobs, sweeps } = clients
-  const { task, force = false } = options
+  const { task, force = false, reason } = options
   await withEachWork(clients, texts, {
     job: async (id) => {
       if (task !== undefined) await jobs.stopTask(id, task)
-      const job = await (task === undefined ? jobs.stop({ id }, force) : jobs.get(id))
+      const job = await (task === undefined ? jobs.stop({ id }, { force, reason }) : jobs.get(id))
       print(context, options, { text: `${job.id}  ${jobOutcome(job)}`, json: job })
     },
     sweep: async (id) => {
@@ -321,7 +322,7 @@ export async function stopJobs(
         await sweeps.get(id)
         throw new CommandFailure('USAGE', 'A sweep has no tasks. Stop one of its jobs by its id.')
       }
-      const sweep = await sweeps.stop(id, force)
+      const sweep = await sweeps.stop(id, { force, reason })
       print(context, options, { text: sweepLine(sweep), json: sweep })
     },
   })

@@ -1,4 +1,4 @@
-import { Checkbox, Text } from '@mantine/core'
+import { Checkbox, Text, TextInput } from '@mantine/core'
 import type { ReactNode } from 'react'
 import type { QueryKey } from '@tanstack/react-query'
 import { stopSession } from '../api/actions.ts'
@@ -15,12 +15,15 @@ export function StopWorkDialog({
   onClose,
 }: DialogProps & { work: StoppableWork; listKey: QueryKey }): ReactNode {
   const [force, setForce] = useDialogState(opened, false)
+  const [reason, setReason] = useDialogState(opened, '')
   const [seen] = useDialogState(opened, work)
   const { kind, user, id } = work
+  // A node of release 0.5.0 refuses the field `reason`, even if it is empty.
+  const body = { force, reason: reason.trim() || undefined }
   const stop = useChange<unknown, void>(listKey, (api) =>
     kind === 'session'
-      ? stopSession(api, seen, force)
-      : api.request('POST', `/jobs/${encodeURIComponent(id)}/stop`, { body: { force } }),
+      ? stopSession(api, seen, body)
+      : api.request('POST', `/jobs/${encodeURIComponent(id)}/stop`, { body }),
   )
   return (
     <QuestionDialog
@@ -40,6 +43,13 @@ export function StopWorkDialog({
           ? `Unsaved work may be lost. ${user} is not asked first.`
           : `It does not restart automatically. ${user} is not asked first.`}
       </Text>
+      <TextInput
+        label="Reason"
+        description={`Optional. ${user} reads it beside the ${kind}.`}
+        maxLength={200}
+        value={reason}
+        onChange={(event) => setReason(event.currentTarget.value)}
+      />
       <Checkbox
         label="Force stop, without a chance to save"
         checked={force}

@@ -1,7 +1,13 @@
 import { useMutation, type UseMutationResult } from '@tanstack/react-query'
 import { useLocation } from 'wouter'
 import type { StartJson } from '../../api/sessions/session-json.ts'
-import { requestRemoval, requestStop, type SeenSession } from '../../sessions/request-stop.ts'
+import { isFinal } from '../../placement/session-state.ts'
+import {
+  requestRemoval,
+  requestStop,
+  type SeenSession,
+  type StopChoice,
+} from '../../sessions/request-stop.ts'
 import { withSeen } from '../../system/seen-query.ts'
 import { labelOf } from '../ides/ide-title.ts'
 import { showProblem } from '../shell/show-problem.ts'
@@ -9,6 +15,8 @@ import type { Api } from './api.ts'
 import { useServices } from './services.tsx'
 import type { SessionView } from './session-view.ts'
 import { usePostOnce } from './use-read.ts'
+
+const STOP_POLL_MS = 1000
 
 /**
  * Creates a session and opens its start page. The caller reports a failure. `pathIn` returns the first page below the
@@ -52,6 +60,21 @@ export function useRestartSession(): UseMutationResult<SessionView, Error, Sessi
   })
 }
 
+/** Starts a session again with another resource profile. Stops it first if it runs. */
+export function useChangeProfile(): SessionChange<{ profile: string }> {
+  return useSessionChange('started with this profile', async (api, path, { session, profile }) => {
+    let { state } = isFinal(session.state)
+      ? session
+      : await stopSession(api, session, { force: false })
+    while (!isFinal(state)) {
+      await new Promise((resolve) => setTimeout(resolve, STOP_POLL_MS))
+      state = (await api.request<SessionView>('GET', path)).state
+    }
+    const restart = withSeen(`${path}/restart`, { run: session.run })
+    return api.request('POST', restart, { body: { profile } })
+  })
+}
+
 /** Moves a session to another server before a maintenance. The caller reports a failure. */
 export function useMoveSession(): UseMutationResult<SessionView, Error, SessionView> {
   const { api, cache } = useServices()
@@ -72,7 +95,7 @@ export function useRenameSession(): SessionChange<{ name: string }> {
 /** Stops a session, by force if wanted. */
 export function useStopSession(): SessionChange<{ force?: boolean }> {
   return useSessionChange('stopped', (api, _path, { session, force = false }) =>
-    stopSession(api, session, force),
+    stopSession(api, session, { force }),
   )
 }
 
@@ -84,9 +107,9 @@ export function useRemoveSession(): SessionChange<object> {
 export async function stopSession(
   api: Api,
   session: SeenSession,
-  force: boolean,
+  choice: StopChoice,
 ): Promise<SessionView> {
-  return (await requestStop(api.request.bind(api), session, force)) as SessionView
+  return (await requestStop(api.request.bind(api), session, choice)) as SessionView
 }
 
 export async function removeSession(api: Api, session: SeenSession): Promise<null> {

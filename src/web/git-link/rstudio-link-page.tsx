@@ -29,7 +29,7 @@ export function RStudioLinkPage(): ReactNode {
   const confirm = useMutation({
     async mutationFn() {
       // First, because it counts toward the user's limit of sessions.
-      if (puller) await stopSession(api, puller, false)
+      if (puller) await stopSession(api, puller, { force: false })
       if (rstudio) return navigate(`/sessions/${rstudio.id}`)
       const home = await api.request<{ path: string }>('GET', '/me/home')
       await create.mutateAsync({ ide: 'rstudio', folder: folder ? `${home.path}/${folder}` : null })

@@ -114,7 +114,7 @@ function useSessionBulk(): Bulk<SessionView, BulkAction> {
     latest: (session) => cache.latest(session.id) ?? session,
     act: async (action, session) => {
       if (action !== 'remove')
-        return cache.apply(await stopSession(api, session, action === 'force'))
+        return cache.apply(await stopSession(api, session, { force: action === 'force' }))
       await removeSession(api, session)
       await cache.remove(session.id)
     },

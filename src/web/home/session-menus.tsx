@@ -3,6 +3,7 @@ import { useDisclosure } from '@mantine/hooks'
 import {
   IconAppWindow,
   IconClockPlus,
+  IconCpu,
   IconDeviceLaptop,
   IconFileText,
   IconHandStop,
@@ -24,12 +25,14 @@ import { LogText } from '../start/log-text.tsx'
 import { plainText } from '../start/output-text.ts'
 import { ForceStopDialog } from './force-stop-dialog.tsx'
 import { KeepDialog } from './keep-dialog.tsx'
+import { ProfileDialog, useOtherProfiles } from './profile-dialog.tsx'
 import { canServe, WebAppsDialog } from '../web-apps/web-apps-dialog.tsx'
 
 export function RunningMenu({ session }: { session: SessionView }): ReactNode {
   const [asking, ask] = useDisclosure(false)
   const [keeping, keep] = useDisclosure(false)
   const [showingApps, showApps] = useDisclosure(false)
+  const [changing, change] = useDisclosure(false)
   const hasSsh = useLimits().data?.ssh === true
   const { state, publication } = session
   const isReady = (state === 'Active' || state === 'Idle') && publication === undefined
@@ -64,6 +67,7 @@ export function RunningMenu({ session }: { session: SessionView }): ReactNode {
             Keep until…
           </Menu.Item>
         )}
+        {isReady && <ProfileItem session={session} onClick={change.open} />}
         <Menu.Item
           c="var(--mantine-color-error)"
           leftSection={<IconHandStop size={16} />}
@@ -74,6 +78,7 @@ export function RunningMenu({ session }: { session: SessionView }): ReactNode {
       </MoreMenu>
       <ForceStopDialog session={session} opened={asking} onClose={ask.close} />
       <KeepDialog session={session} opened={keeping} onClose={keep.close} />
+      <ProfileDialog session={session} opened={changing} onClose={change.close} />
       <WebAppsDialog session={session} opened={showingApps} onClose={showApps.close} />
     </>
   )
@@ -82,6 +87,7 @@ export function RunningMenu({ session }: { session: SessionView }): ReactNode {
 export function EndedMenu({ session }: { session: SessionView }): ReactNode {
   const [reading, read] = useDisclosure(false)
   const [asking, ask] = useDisclosure(false)
+  const [changing, change] = useDisclosure(false)
   const remove = useRemoveSession()
   const hasWorkspace = savesWorkspace(session)
   return (
@@ -90,6 +96,7 @@ export function EndedMenu({ session }: { session: SessionView }): ReactNode {
         <Menu.Item leftSection={<IconFileText size={16} />} onClick={read.open}>
           Show log
         </Menu.Item>
+        <ProfileItem session={session} onClick={change.open} />
         <Menu.Item
           leftSection={<IconTrash size={16} />}
           onClick={hasWorkspace ? ask.open : () => remove.mutate({ session })}
@@ -97,6 +104,7 @@ export function EndedMenu({ session }: { session: SessionView }): ReactNode {
           {hasWorkspace ? 'Remove…' : 'Remove'}
         </Menu.Item>
       </MoreMenu>
+      <ProfileDialog session={session} opened={changing} onClose={change.close} />
       <LogDialog session={session} opened={reading} onClose={read.close} />
       <QuestionDialog
         title={`Remove ${labelOf(session)}?`}
@@ -113,6 +121,15 @@ export function EndedMenu({ session }: { session: SessionView }): ReactNode {
         </Text>
       </QuestionDialog>
     </>
+  )
+}
+
+function ProfileItem(props: { session: SessionView; onClick: () => void }): ReactNode {
+  if (useOtherProfiles(props.session).length === 0) return null
+  return (
+    <Menu.Item leftSection={<IconCpu size={16} />} onClick={props.onClick}>
+      Change profile…
+    </Menu.Item>
   )
 }
 

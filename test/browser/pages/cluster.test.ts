@@ -63,6 +63,22 @@ t.test('a cluster in the browser', async (t) => {
     await dialog.getByRole('button', { name: 'Drain' }).click()
     await dialog.getByText('Enter both the date and the time').waitFor()
     t.equal(await page.getByRole('button', { name: 'Undrain node-1' }).count(), 0)
+    await dialog.getByLabel('Deadline').fill('2099-01-01T18:00')
+    await dialog.getByText('No other node accepts new sessions').waitFor()
+    await page.close()
+  })
+
+  await t.test('a node retires after a question', async () => {
+    const page = await context.newPage()
+    await mockResponses(page, { nodes: [clusterNode('node-1'), clusterNode('node-2')] })
+    await page.route('**/api/v1/nodes/node-2/retire*', (route) =>
+      route.fulfill({ json: clusterNode('node-2', { draining: true, retiring: true }) }),
+    )
+    await page.goto(`${address}/cluster`)
+    await page.getByRole('button', { name: 'Retire node-2' }).click()
+    await page.route('**/api/v1/nodes/events', () => undefined)
+    await page.getByRole('button', { name: 'Retire', exact: true }).click()
+    await page.getByText('It retires once it is empty').waitFor()
     await page.close()
   })
 
@@ -75,6 +91,10 @@ t.test('a cluster in the browser', async (t) => {
     const dialog = page.getByRole('dialog')
     await open.click()
     await dialog.getByRole('checkbox').check()
+    await dialog.getByRole('button', { name: 'Stop session' }).click()
+    await dialog.getByText('could not be stopped').waitFor()
+    await dialog.getByLabel('Reason').fill('Too large')
+    await dialog.getByText('could not be stopped').waitFor({ state: 'detached' })
     await dialog.getByRole('button', { name: 'Stop session' }).click()
     await dialog.getByText('could not be stopped').waitFor()
     await dialog.getByRole('button', { name: 'Cancel' }).click()

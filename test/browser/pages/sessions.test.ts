@@ -23,6 +23,21 @@ t.test('a user keeps a session for an hour, and then cancels this', async (t) =>
   t.strictSame(errors(), [])
 })
 
+t.test('a user changes the profile of a running session', async (t) => {
+  const { page, user, address, screenshot, errors } = await sharedBrowser(t)
+  const { id } = await user.start('jupyterlab', 'Active', { name: 'Grown', profile: 'small' })
+  await page.goto(address)
+  await page.getByRole('button', { name: 'More actions for Grown' }).click()
+  await page.getByRole('menuitem', { name: 'Change profile…' }).click()
+  const dialog = page.getByRole('dialog')
+  await dialog.getByLabel('New profile').selectOption('huge')
+  await screenshot(page, 'home-profile')
+  await dialog.getByRole('button', { name: 'Start again' }).click()
+  await until(async () => (await user.session(id)).profile === 'huge')
+  await page.getByRole('link', { name: 'Open Grown' }).waitFor()
+  t.strictSame(errors(), [])
+})
+
 t.test('a user opens the web app of a session from its menu', async (t) => {
   const { page, context, user, address, changeIde, screenshot } = await sharedBrowser(t)
   const idle = await user.start('jupyterlab', 'Active', { name: 'no app' })

@@ -25,8 +25,8 @@ export async function checkCommands(
     await signedIn(),
   ]
   t.match(
-    await command(['job', 'stop', job, '--user', name, '--json']),
-    /Stopped by an administrator/,
+    await command(['job', 'stop', job, '--user', name, '--reason', 'Too large', '--json']),
+    'Stopped by an administrator. Reason: “Too large”',
   )
   t.equal(await actorOf('job.stopped', job), ':root')
   t.match(await command(['session', 'remove', ended, '--user', name]), /removed/)

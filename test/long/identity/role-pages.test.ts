@@ -57,9 +57,10 @@ t.test('the pages show what a role allows', async (t) => {
   await openOwner()
   const { id } = await owner.api.start('jupyterlab', 'Active', { name: 'thesis' })
   await button(/^Stop the session “thesis”/).click()
+  await page.getByLabel('Reason').fill('Use the small data set')
   await button('Stop session').click()
   t.match(await owner.api.untilState(id, 'Stopped'), {
-    reason: 'Stopped by a user with the role helpdesk.',
+    reason: 'Stopped by a user with the role helpdesk. Reason: “Use the small data set”',
   })
   t.strictSame(refused, [], 'no page requests what the role lacks')
 })

@@ -168,7 +168,13 @@ export function jobCommand(context: CliContext): Command {
   })
     .addArgument(jobs)
     .option('--force', 'kill the job at once')
-    .addOption(new Option('--task <index>', 'stop only this task of an array').conflicts('force'))
+    .option('--reason <text>', 'for administrators and roles: what the owner reads')
+    .addOption(
+      new Option('--task <index>', 'stop only this task of an array').conflicts([
+        'force',
+        'reason',
+      ]),
+    )
     .action((ids: string[], options: Options & StopOptions) => stopJobs(context, ids, options))
 
   const again = apiCommand('run-again', {

@@ -104,6 +104,7 @@ export function sessionCommand(context: CliContext): Command {
   })
     .addArgument(session)
     .option('--force', 'kill the IDE at once')
+    .option('--reason <text>', 'for administrators and roles: what the owner reads')
     .option('--of-user <name>', 'for administrators and roles: the owner of the session')
     .action((wanted: string, options: Options & StopOptions) =>
       stopSession(context, wanted, options),
