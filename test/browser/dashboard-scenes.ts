@@ -24,7 +24,7 @@ function dashboard(many: boolean, lost: boolean): DashboardJson {
         jobs: n * 3,
         waiting: n === 1 ? 12 : 0,
         cpuPercent: 640 - n * 150,
-        memoryBytes: (20 - n * 5) * GIB,
+        memoryBytes: (5 + n * 5) * GIB,
       }))
     : []
   const sum = (key: 'sessions' | 'jobs' | 'waiting' | 'cpuPercent' | 'memoryBytes') =>

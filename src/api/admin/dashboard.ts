@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { SAMPLE_SECONDS, type SampleStore } from '../../database/history/cluster-sample.ts'
-import type { RunningWorkStore } from '../../database/history/running-work.ts'
+import { type RunningWorkStore, WORK_SORTS } from '../../database/history/running-work.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import type { Nodes } from '../../nodes/nodes.ts'
 import { AtelierError } from '../../errors.ts'
@@ -48,14 +48,18 @@ const listWork = {
   administrators: true,
   method: 'get',
   path: '/dashboard/work',
-  summary: "All users' sessions and jobs that have not ended, newest first",
+  summary: "All users' sessions and jobs that have not ended",
   query: {
     user: z.string().min(1).max(256).optional().describe('Filter by user.'),
+    sort: z
+      .enum(WORK_SORTS)
+      .default('-createdAt')
+      .describe('What comes first: the newest item, or the highest use.'),
     limit: queryInteger(1, 1000, 200).describe('Maximum number of items.'),
   },
   responses: {
     200: {
-      description: 'The newest items. `more` is true if there are others.',
+      description: 'The first items. `more` is true if there are others.',
       body: z.object({ items: z.array(runningResponse), more: z.boolean() }),
     },
   },
@@ -114,12 +118,13 @@ export function dashboardRoutes(api: Api, deps: DashboardDeps & GpuHolders): voi
   })
 
   api.add('admin', listWork, async (request) => {
-    const { user, limit } = request.query
+    const { user, sort, limit } = request.query
     const users = await reachedUsers(request)
     const found = await unfinished.list({
       user,
       users,
       kept: await keptWork(request),
+      sort,
       limit: limit + 1,
     })
     const items = found.slice(0, limit).map(runningJson)

@@ -47,6 +47,10 @@ export interface NodeCapacity {
   readonly usedMemoryBytes: number
 }
 
+/** The orders of running work: the newest first, or the highest use of processors or memory. */
+export const WORK_SORTS = ['-createdAt', '-cpuPercent', '-memoryBytes'] as const
+export type WorkSort = (typeof WORK_SORTS)[number]
+
 /**
  * Stores the current work of the whole cluster. Every method throws DATABASE_UNAVAILABLE if the
  * database does not respond.
@@ -57,12 +61,13 @@ export interface RunningWorkStore {
    * that have just ended.
    */
   note(uses: readonly MeasuredUse[]): Promise<void>
-  /** Returns up to `limit` sessions and jobs of one user, of some or of all, newest first. */
+  /** Returns up to `limit` sessions and jobs of one user, of some or of all, by default the newest first. */
   list(query: {
     readonly user?: string | undefined
     readonly users?: readonly string[] | undefined
     /** The ids of sessions and jobs that count as those of `users`. */
     readonly kept?: readonly string[]
+    readonly sort?: WorkSort
     readonly limit: number
   }): Promise<readonly RunningWork[]>
   /** Returns users with current work, highest processor use or highest `first` first. */

@@ -1,4 +1,4 @@
-import { Anchor, Skeleton, Text, Title } from '@mantine/core'
+import { Anchor, Skeleton, Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { DashboardJson } from '../../api/admin/dashboard-json.ts'
@@ -16,7 +16,7 @@ import { clusterProblems } from './cluster-problems.ts'
 import { RunningSection } from './running-section.tsx'
 import { useDashboard, useLauncher } from './use-dashboard.ts'
 import { useMay } from './use-may.ts'
-import { UsersTable } from './users-table.tsx'
+import { UsersSection } from './users-table.tsx'
 
 /** The dashboard for administrators: the cluster now and over time. A role sees only the work of its users. */
 export function AdminPage(): ReactNode {
@@ -66,14 +66,7 @@ function Dashboard(): ReactNode {
         <DiskCards />
       </div>
       <GpuSection gpus={data?.gpus ?? []} />
-      {data !== undefined && (
-        <section aria-labelledby="users" className={styles['section']}>
-          <Title order={2} size="h3" mb="sm" id="users">
-            Users
-          </Title>
-          <UsersTable users={data.users} />
-        </section>
-      )}
+      {data !== undefined && <UsersSection users={data.users} total={data.totals.users} />}
       <ClusterCharts />
     </>
   )

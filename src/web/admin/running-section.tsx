@@ -4,6 +4,7 @@ import { useEffect, useRef, useState, type ReactNode } from 'react'
 import { Link, useSearch } from 'wouter'
 import type { RunningJson } from '../../api/admin/dashboard-json.ts'
 import type { WorkKind } from '../../database/history/history-entry.ts'
+import type { WorkSort } from '../../database/history/running-work.ts'
 import { FirstRows } from '../list/first-rows.tsx'
 import { useNow } from '../live/use-now.ts'
 import { TinyButton } from '../shell/buttons.tsx'
@@ -15,11 +16,18 @@ import { useWork } from './use-dashboard.ts'
 import { WorkTable } from './work-table.tsx'
 import { KIND_OPTIONS } from './work-words.ts'
 
+const ORDERS = [
+  { value: '-createdAt', label: 'Newest first' },
+  { value: '-cpuPercent', label: 'Most CPU first' },
+  { value: '-memoryBytes', label: 'Most memory first' },
+] as const
+
 /** The sessions and jobs that have not ended, of all users or of the one in the address. */
 export function RunningSection(): ReactNode {
   const user = new URLSearchParams(useSearch()).get('user')
   const [kind, setKind] = useState<WorkKind | null>(null)
-  const { data, error, refetch } = useWork(user)
+  const [sort, setSort] = useState<WorkSort>('-createdAt')
+  const { data, error, refetch } = useWork(user, sort)
   const now = useNow(10_000)
   const heading = useRef<HTMLHeadingElement>(null)
   useEffect(() => {
@@ -49,6 +57,12 @@ export function RunningSection(): ReactNode {
             </TinyButton>
           )}
           <ValueSelect aria-label="Kind" data={KIND_OPTIONS} value={kind} onChange={setKind} />
+          <ValueSelect
+            aria-label="Order of the sessions and jobs"
+            data={ORDERS}
+            value={sort}
+            onChange={setSort}
+          />
         </div>
       </div>
       <LoadProblem
@@ -79,7 +93,7 @@ function Items({
       <FirstRows items={items} first={8} noun="sessions and jobs">
         {(shown) => <WorkTable items={shown} now={now} />}
       </FirstRows>
-      {more && <Hint mt="xs">Only the latest are shown. Choose a user to see all of theirs.</Hint>}
+      {more && <Hint mt="xs">There are more. Choose a user to see all of theirs.</Hint>}
     </>
   )
 }

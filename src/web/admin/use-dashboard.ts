@@ -1,5 +1,6 @@
 import { keepPreviousData, useQuery, type UseQueryResult } from '@tanstack/react-query'
 import type { DashboardJson, RunningJson, SeriesJson } from '../../api/admin/dashboard-json.ts'
+import type { WorkSort } from '../../database/history/running-work.ts'
 import { ApiError } from '../api/api.ts'
 import { useServices } from '../api/services.tsx'
 import { useRead } from '../api/use-read.ts'
@@ -43,9 +44,9 @@ export function useLauncher(): UseQueryResult<LauncherState> {
 }
 
 /** Reads the sessions and jobs that have not ended, of one user or of all. */
-export function useWork(user: string | null): UseQueryResult<WorkList> {
-  const query = user === null ? '' : `?user=${encodeURIComponent(user)}`
-  return useRead<WorkList>(['dashboard', 'work', user], `/dashboard/work${query}`, {
+export function useWork(user: string | null, sort: WorkSort): UseQueryResult<WorkList> {
+  const query = new URLSearchParams({ ...(user !== null && { user }), sort })
+  return useRead<WorkList>(['dashboard', 'work', user, sort], `/dashboard/work?${query}`, {
     refetchInterval: NOW_MS,
     placeholderData: keepPreviousData,
   })

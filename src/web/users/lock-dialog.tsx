@@ -8,6 +8,8 @@ import { useDialogState } from '../shell/use-dialog-state.ts'
 import { useChangeUser } from './use-users.ts'
 
 const STOPPING = 'Unsaved work may be lost.'
+export const LOCK_EFFECTS =
+  'This ends all sign-ins and open tabs, revokes the API tokens, pauses the schedules, cancels the jobs that wait and closes the shared apps.'
 
 /** Locks a user, and offers to stop the user's work. For a locked user, it only stops the work. */
 export function LockDialog({ user, opened, onClose }: DialogProps & { user: UserJson }): ReactNode {
@@ -41,17 +43,9 @@ export function LockDialog({ user, opened, onClose }: DialogProps & { user: User
       ) : (
         <>
           <Text>
-            This ends all sign-ins and open tabs, revokes the API tokens, pauses the schedules,
-            cancels the jobs that wait and closes the shared apps. {name} cannot sign in until you
-            unlock the name.
+            {LOCK_EFFECTS} {name} cannot sign in until you unlock the name.
           </Text>
-          <TextInput
-            label="Reason"
-            description="Optional. The user does not see it."
-            maxLength={500}
-            value={reason}
-            onChange={(event) => setReason(event.currentTarget.value)}
-          />
+          <ReasonField value={reason} onChange={setReason} />
           {mayStop && counts.sessions + counts.jobs > 0 && (
             <Checkbox
               label={`Also stop ${work}`}
@@ -63,5 +57,21 @@ export function LockDialog({ user, opened, onClose }: DialogProps & { user: User
         </>
       )}
     </QuestionDialog>
+  )
+}
+
+/** The field for the reason of a lock. */
+export function ReasonField(props: {
+  value: string
+  onChange: (value: string) => void
+}): ReactNode {
+  return (
+    <TextInput
+      label="Reason"
+      description="Optional. The user does not see it."
+      maxLength={500}
+      value={props.value}
+      onChange={(event) => props.onChange(event.currentTarget.value)}
+    />
   )
 }

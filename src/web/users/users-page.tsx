@@ -22,6 +22,7 @@ import { usePageHeading } from '../shell/page.tsx'
 import { ValueSelect } from '../shell/value-select.tsx'
 import { EmptyNote, Hint } from '../shell/texts.ts'
 import { AccessSign } from './access-sign.tsx'
+import { LockAccount } from './lock-account.tsx'
 import { SelectionTools } from './selection-tools.tsx'
 import { userAddress, useUsers } from './use-users.ts'
 import {
@@ -157,6 +158,7 @@ function AllUsers(): ReactNode {
           )}
         </FirstRows>
       )}
+      <LockAccount />
     </>
   )
 }

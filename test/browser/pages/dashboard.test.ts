@@ -69,6 +69,50 @@ t.test('the dashboard in the browser', async (t) => {
     },
   )
 
+  await t.test('the form of notices checks its times, and is fresh afterwards', async (t) => {
+    const [from, end] = [page.getByLabel('Show from'), page.getByLabel('Until')]
+    const problem = page.getByText('Choose a time after “Show from”.')
+    await page.getByLabel('Message').fill('Next week')
+    await from.fill('2099-01-08T08:00')
+    await end.fill('2099-01-01T08:00')
+    await problem.waitFor()
+    await end.fill('2099-01-09T08:00')
+    await problem.waitFor({ state: 'detached' })
+    await page.getByRole('button', { name: 'Publish notice' }).click()
+    await until(async () => (await page.getByLabel('Message').inputValue()) === '')
+    t.strictSame([await from.inputValue(), await end.inputValue()], ['', ''])
+  })
+
+  await t.test('work and users are sorted by memory', async (t) => {
+    const page = await context.newPage()
+    await mockResponses(page, has({ series: 'none' }))
+    await page.goto(`${address}/admin`)
+    const order = { label: 'Most memory first' }
+    await Promise.all([
+      page.waitForRequest(/\/dashboard\/work\?sort=-memoryBytes/),
+      page.getByLabel('Order of the sessions and jobs').selectOption(order),
+    ])
+    const rows = page.getByRole('table', { name: 'Users' }).getByRole('row')
+    const before = await rows.allTextContents()
+    await page.getByLabel('Order of the users').selectOption(order)
+    t.notSame(await rows.allTextContents(), before)
+    await page.close()
+  })
+
+  await t.test('an account that is not in the list is locked by its name', async () => {
+    const page = await context.newPage()
+    await page.route('**/api/v1/users/ada/lock', (route) => route.fulfill({ json: {} }))
+    await page.goto(`${address}/admin/users`)
+    await page.getByRole('button', { name: 'Lock an account…' }).click()
+    const lock = page.getByRole('button', { name: 'Lock', exact: true })
+    await lock.click()
+    await page.getByText('Enter the name of the account.').waitFor()
+    await page.getByLabel('User name').fill('ada')
+    await lock.click()
+    await page.waitForURL('**/admin/user?name=ada')
+    await page.close()
+  })
+
   await t.test(
     'a user filters the history by keyboard, and the URL contains the filter',
     async (t) => {
@@ -107,9 +151,10 @@ t.test('the dashboard in the browser', async (t) => {
       .first()
       .click()
     await page.getByLabel('Force stop, without a chance to save').check()
+    await page.getByLabel('Reason').fill('Use Slurm')
     await page.getByRole('button', { name: 'Stop job' }).click()
     await until(() => asked.length === 1)
-    t.match(asked[0], /\/jobs\/work\d\/stop {"force":true}$/)
+    t.match(asked[0], /\/jobs\/work\d\/stop {"force":true,"reason":"Use Slurm"}$/)
     await page.close()
   })
 

@@ -1,6 +1,7 @@
 import t from 'tap'
 import { THINNINGS } from '../../../src/database/history/cluster-sample.ts'
 import { Database } from '../../../src/database/connect.ts'
+import type { WorkSort } from '../../../src/database/history/running-work.ts'
 import { PostgresRunningWorkStore } from '../../../src/database/stores/sessions/running-work-store.ts'
 import { PostgresSampleStore } from '../../../src/database/stores/monitoring/sample-store.ts'
 import { KeepHistory } from '../../../src/database/keep-history.ts'
@@ -161,6 +162,8 @@ t.test(
       ]),
     )
     t.equal((await unfinished.list({ limit: 3 })).length, 3)
+    const first = async (sort: WorkSort) => (await unfinished.list({ sort, limit: 1 }))[0]?.id
+    t.strictSame([await first('-memoryBytes'), await first('-cpuPercent')], ['a', 'j'])
     const [bobs] = await unfinished.list({ user: 'bob', limit: 3 })
     t.match(bobs, {
       kind: 'session',

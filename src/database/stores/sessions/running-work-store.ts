@@ -60,6 +60,7 @@ export class PostgresRunningWorkStore extends PostgresStore implements RunningWo
     user,
     users,
     kept = [],
+    sort = '-createdAt',
     limit,
   }: Parameters<RunningWorkStore['list']>[0]): Promise<readonly RunningWork[]> {
     return this.database.query<RunningWork>(
@@ -67,8 +68,9 @@ export class PostgresRunningWorkStore extends PostgresStore implements RunningWo
          cpu_percent as "cpuPercent", memory_bytes as "memoryBytes", kept_active as "keptActive", run
        from (${UNFINISHED_WORK}) as unfinished
        where ($1::text is null or user_name = $1) and ($3::text[] is null or user_name = any ($3) or id = any ($4))
-       order by created_at desc, id limit $2`,
-      [user === undefined ? null : storableText(user), limit, users ?? null, kept],
+       order by case $5::text when '-cpuPercent' then cpu_percent when '-memoryBytes' then memory_bytes end desc nulls last,
+         created_at desc, id limit $2`,
+      [user === undefined ? null : storableText(user), limit, users ?? null, kept, sort],
     )
   }
 
