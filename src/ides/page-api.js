@@ -101,12 +101,22 @@ function memoryUse({ memoryBytes, limits }) {
   return `Memory: ${memoryText(memoryBytes)}${limit}`
 }
 
-/** Says that the system has killed a program for lack of memory, but only once for each kill in this browser. */
-function untoldKill(session, storage = localStorage) {
-  const { outOfMemory, startedAt, limits } = session
+/** Returns the `message` that the system has killed a program for lack of memory, until a page of this browser calls `dismiss`. */
+function openKill(session, storage = localStorage) {
+  const { outOfMemory, startedAt } = session
   const [key, mark] = [`atelier-memory-${SESSION}`, `${startedAt} ${outOfMemory?.count}`]
   if (!outOfMemory || !isRunning(session) || storage.getItem(key) === mark) return undefined
-  storage.setItem(key, mark)
+  return { message: killMessage(session), dismiss: () => storage.setItem(key, mark) }
+}
+
+/** Returns the message of `openKill`, but only once for each kill. */
+function untoldKill(session, storage) {
+  const kill = openKill(session, storage)
+  kill?.dismiss()
+  return kill?.message
+}
+
+function killMessage({ outOfMemory, limits }) {
   if (outOfMemory.cause === 'server')
     return 'The server ran out of memory, and the system killed a program of this session. The session was below its own limit.'
   const limit = limits?.memoryBytes ? `limit of ${memoryText(limits.memoryBytes)}` : 'limit'
@@ -250,13 +260,15 @@ async function signInNotices() {
   return [...ending, warning('sign-in', accessEndsAt, text)]
 }
 
+/** The last response about the disks. Without it, their notices would leave and return with each change of the tab. */
+let diskUse = {}
+
 /** Returns notices if saving in the home directory or a team folder may soon fail. A dismissed one returns on the next day. */
 async function diskNotices() {
   // Readings cost a job. VS Code's extension has no document.
-  if (globalThis.document?.hidden) return []
-  const { warning, teamWarnings = [] } = await ask('GET', '/files/disk?background=true').catch(
-    () => ({}),
-  )
+  if (!globalThis.document?.hidden)
+    diskUse = await ask('GET', '/files/disk?background=true').catch(() => diskUse)
+  const { warning, teamWarnings = [] } = diskUse
   const notice = (id, { step, text }, advice = '') => {
     const version = `${step}.${new Date().toDateString()}`
     return { id, version, text: text + advice, severity: 'warning', dismissible: true }
@@ -284,6 +296,22 @@ async function openNotices() {
     }
     return [{ ...notice, dismiss }]
   })
+}
+
+/** The functions that remove the notices on this page, by id and version. */
+const shownNotices = new Map()
+
+/** Shows the new ones of these notices, and removes all others. `show` returns the function that removes its notice. */
+function followNotices(notices, show) {
+  const current = new Map(notices.map((notice) => [`${notice.id}.${notice.version}`, notice]))
+  for (const [mark, remove] of shownNotices) {
+    if (current.has(mark)) continue
+    shownNotices.delete(mark)
+    remove()
+  }
+  for (const [mark, notice] of current) {
+    if (!shownNotices.has(mark)) shownNotices.set(mark, show(notice))
+  }
 }
 
 /** The names of the session's own host in links that programs print. In the browser, they mean another machine. */

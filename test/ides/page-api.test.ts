@@ -109,3 +109,19 @@ t.test(
     t.match(first.message, /2099/)
   },
 )
+
+t.test('an IDE shows each version of a notice once, and removes it with the server', async (t) => {
+  const followNotices = runInNewContext(`${SOURCE}\nfollowNotices`)
+  const changes: string[] = []
+  const changesFor = (...notices: { id: string; version: number }[]) => {
+    changes.length = 0
+    followNotices(notices, ({ id, version }: (typeof notices)[number]) => {
+      changes.push(`show ${id}${version}`)
+      return () => changes.push(`remove ${id}${version}`)
+    })
+    return changes.join()
+  }
+  t.equal(changesFor({ id: 'a', version: 1 }), 'show a1')
+  t.equal(changesFor({ id: 'a', version: 1 }, { id: 'b', version: 1 }), 'show b1')
+  t.equal(changesFor({ id: 'b', version: 2 }), 'remove a1,remove b1,show b2')
+})

@@ -25,6 +25,7 @@ window._JUPYTERLAB.atelier = {
     guardFileChanged(apputils)
     const plugins = [
       routePlugin,
+      layoutPlugin,
       htmlViewerScript.plugin,
       menuPlugin(mainmenu, filebrowser, apputils, widgets),
       watchPlugin(application, apputils, widgets),
@@ -62,6 +63,18 @@ const routePlugin = {
       const canGoOn = id === 'apputils:load-statedb' && !/[?&]clone\b/.test(args?.search ?? '')
       return canGoOn ? Promise.race([done, restored.then(() => undefined)]) : done
     }
+  },
+}
+
+/** Saves the layout after a rename. It would keep the old name of an open file, which would then not open again. */
+const layoutPlugin = {
+  id: 'atelier:layout',
+  autoStart: true,
+  activate({ serviceManager, shell }) {
+    serviceManager.contents.fileChanged.connect((_, { type }) => {
+      // The timeout waits until the file's tab has the new name. Notebook has no layout.
+      if (type === 'rename') setTimeout(() => shell.layoutModified?.emit())
+    })
   },
 }
 
@@ -110,7 +123,6 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
   let isAsking = false
   /** The end about which the user was asked. */
   let askedAbout = ''
-  const shownNotices = new Set()
   let warning
   /** When the run began to which this page's kernels belong. */
   let run
@@ -160,15 +172,12 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
     isAsking = false
   }
 
-  const showNotices = async () => {
-    for (const { id: notice, version, text, severity } of await openNotices()) {
-      const mark = `${notice}.${version}`
-      if (shownNotices.has(mark)) continue
-      shownNotices.add(mark)
+  const showNotices = async () =>
+    followNotices(await openNotices(), ({ text, severity }) => {
       const type = { info: 'info', warning: 'warning', critical: 'error' }[severity] ?? 'info'
-      Notification.emit(text, type, { autoClose: false })
-    }
-  }
+      const id = Notification.emit(text, type, { autoClose: false })
+      return () => Notification.dismiss(id)
+    })
 
   const offerStart = async (session) => {
     if (isAsking || askedAbout === session.stateAt) return
@@ -240,7 +249,10 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
     await ask('GET', `/sessions/${SESSION}`)
     run = session.startedAt
     sayLoss(session)
-    Notification.success('The session runs again. You can save your changes now.')
+    // Without a time, a notification appears only below the bell.
+    Notification.success('The session runs again. You can save your changes now.', {
+      autoClose: 10_000,
+    })
   }
 
   /** Gives the open notebooks and consoles new kernels. */

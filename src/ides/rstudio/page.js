@@ -113,10 +113,16 @@ function stateMessage({ error, state, reason, willResume, ...outlook }, larger) 
 }
 
 async function showKill(session) {
-  const message = untoldKill(session)
-  if (message === undefined) return
+  if (session.error) return
+  const kill = openKill(session)
+  if (kill === undefined) return hide('memory')
+  if (shown.has('memory')) return
   const larger = await largerProfile(session)
-  const close = () => hide('memory')
+  // Until the user closes it, the message returns after the reload with which R continues.
+  const close = () => {
+    kill.dismiss()
+    hide('memory')
+  }
   const restart = async () => {
     close()
     await startAgain(larger.name)
@@ -126,7 +132,7 @@ async function showKill(session) {
   const offer = () =>
     show('memory', larger.question, { actions: { [larger.label]: restart, Cancel: close } })
   const actions = { ...(larger && { [MORE_MEMORY]: offer }), Close: close }
-  show('memory', message, { severity: 'critical', actions })
+  show('memory', kill.message, { severity: 'critical', actions })
 }
 
 async function startAgain(profile) {
@@ -138,19 +144,15 @@ async function startAgain(profile) {
 }
 
 async function showNotices() {
-  const current = new Set()
-  for (const { id, text, severity, ...notice } of await openNotices()) {
+  followNotices(await openNotices(), ({ id, text, severity, ...notice }) => {
     const close = (box) => {
       notice.dismiss()
       dismiss(box)
     }
-    current.add(`notice ${id}`)
     // Every notice can be closed for this page, because it covers a part of RStudio.
     show(`notice ${id}`, text, { severity, actions: { Close: close } })
-  }
-  for (const subject of shown.keys()) {
-    if (subject.startsWith('notice ') && !current.has(subject)) hide(subject)
-  }
+    return () => hide(`notice ${id}`)
+  })
 }
 
 /** Says once for each run of the session that its workspace was lost. */

@@ -169,10 +169,23 @@ async function reloadWhenRunning(start) {
 }
 
 async function showNotices() {
-  const shows = { critical: window.showErrorMessage, warning: window.showWarningMessage }
-  for (const { id, version, text, severity } of await allNotices()) {
-    if (!isTold(`${id}.${version}`)) void (shows[severity] ?? window.showInformationMessage)(text)
-  }
+  followNotices(await allNotices(), ({ text, severity }) => {
+    const prefix = { warning: 'Warning: ', critical: 'Important: ' }[severity] ?? ''
+    const { promise, resolve } = Promise.withResolvers()
+    // An extension can remove only a notification of progress. A text in `cancellable` is the label of its button.
+    const options = {
+      location: ProgressLocation.Notification,
+      title: prefix + text,
+      cancellable: 'Close',
+    }
+    void window.withProgress(options, (progress, closing) => {
+      // A full bar does not move.
+      progress.report({ increment: 100 })
+      closing.onCancellationRequested(resolve)
+      return promise
+    })
+    return resolve
+  })
 }
 
 function isTold(what) {

@@ -40,7 +40,13 @@ t.test('a new user starts a session and runs code', async (t) => {
 
 t.test('the notebook and its variables are there after the tab was closed', async (t) => {
   await page.keyboard.press('Control+s')
+  await page.getByRole('dialog').getByRole('textbox').fill('answer.ipynb')
   await button('Rename and Save').click()
+  const workspaces = page.url().replace(/\/lab\b.*/, '/lab/api/workspaces')
+  await until(async () => {
+    const layouts = await (await context.request.get(workspaces)).text()
+    return /"widgets": ?\[[^\]]*"notebook:[^"]*answer/.test(layouts)
+  })
   await page.locator('.lm-TabBar-tab.jp-mod-dirty').waitFor({ state: 'detached' })
   const closed = page
   page = await context.newPage()
@@ -52,6 +58,10 @@ t.test('the notebook and its variables are there after the tab was closed', asyn
     .first()
     .waitFor()
   await picture('home', 310)
+  await button('More actions for thesis').click()
+  await page.getByRole('menuitem', { name: 'Web apps…' }).click()
+  await page.getByText('No web app is running in this session.').waitFor()
+  await page.keyboard.press('Escape')
   await link('Open thesis').click()
   page = await until(() => context.pages().find((tab) => tab.url().includes('/s/')))
   await page.locator('.jp-CodeCell .cm-content').first().click()
@@ -105,7 +115,15 @@ t.test(
     await screenshot(manual, 'manual-search')
     await found.click()
     await manual.getByRole('heading', { name: 'Homes on NFS' }).waitFor()
+    await manual.getByRole('combobox').fill('recover deleted file')
+    await manual
+      .getByRole('option', { name: /^What went wrong/ })
+      .first()
+      .waitFor()
     t.strictSame(elsewhere, [])
+    const missing = await context.request.get(`${atelier.address}/manual/users/nothing.html`)
+    t.equal(missing.status(), 404)
+    t.match(await missing.text(), '<h1>Page not found</h1>')
     for (const [colorScheme, width] of [
       ['light', 1280],
       ['dark', 360],

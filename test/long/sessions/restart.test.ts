@@ -17,9 +17,10 @@ t.test('an open notebook survives a stop and a restart of its session', async (t
   await home.goto(atelier.address)
 
   const notice = { text: 'Maintenance on Friday', severity: 'warning' }
-  t.equal((await user.request('POST', '/api/v1/notices', notice)).status, 201)
+  const published = await user.request<{ id: string }>('POST', '/api/v1/notices', notice)
   await lab.goto(atelier.address + session.url)
   await lab.getByText(notice.text).waitFor()
+  await user.request('DELETE', `/api/v1/notices/${published.body.id}`)
   await lab.locator('.jp-LauncherCard[data-category="Notebook"]').first().click()
   const cell = lab.locator('.jp-Notebook .jp-CodeCell .cm-content').first()
   await cell.click()
@@ -49,6 +50,8 @@ t.test('an open notebook survives a stop and a restart of its session', async (t
     await offer.waitFor()
     await screenshot(lab, 'jupyterlab-ended')
     await offer.getByRole('button', { name: 'Start again' }).click()
+    await lab.locator('.Toastify__toast', { hasText: 'The session runs again.' }).waitFor()
+    await lab.getByText(notice.text).waitFor({ state: 'detached' })
     const restarted = await user.untilState(session.id, 'Active')
     t.equal(restarted.url, session.url)
     t.equal(await home.getByRole('row', { name: 'analysis', exact: true }).count(), 1)

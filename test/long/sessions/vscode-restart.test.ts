@@ -41,11 +41,18 @@ t.test('text that is typed in VS Code after a stop survives "Start again"', asyn
   const browser = await openBrowser(t)
   const { page, screenshot } = browser
   await browser.signIn(user)
+  const notice = { text: 'Maintenance on Friday', severity: 'warning' }
+  const published = await user.request<{ id: string }>('POST', '/api/v1/notices', notice)
   await page.goto(atelier.address + session.url)
   const tab = (name: string) => page.locator('.tabs-container .tab', { hasText: name })
   const line = (text: string) => page.locator('.view-line:visible', { hasText: text })
   // Atelier's extension runs.
   await page.locator('.statusbar').getByText('Atelier').waitFor()
+  const toast = page.locator('.notification-toast', { hasText: `Warning: ${notice.text}` })
+  await toast.getByRole('button', { name: 'Close' }).waitFor()
+  await screenshot(page, 'vscode-notice')
+  await user.request('DELETE', `/api/v1/notices/${published.body.id}`)
+  await toast.waitFor({ state: 'detached' })
   for (const name of Object.keys(FILES)) {
     await page.locator('.explorer-folders-view').getByText(name).dblclick()
     await line(name === 'study.ipynb' ? 'cell' : name.replace('.txt', '')).waitFor()

@@ -20,6 +20,11 @@ fi
 . ../../../environments/user-variables.sh
 . ./shared-project.sh
 
+# An R that was killed during a command leaves this mark, and the next R keeps it until its own first command ends.
+for mark in "$RSTUDIO_DATA_HOME"/sessions/active/*/proper*/executing; do
+  if [ -f "$mark" ]; then { printf 0 >"$mark"; } 2>/dev/null; fi
+done
+
 cat "/proc/$$/stat" >"$data/process"
 # The library removes itself from this variable.
 if [ -n "${ATELIER_PRELOAD:-}" ]; then export LD_PRELOAD="$ATELIER_PRELOAD${LD_PRELOAD:+:$LD_PRELOAD}"; fi
