@@ -1,6 +1,8 @@
 import {
   chmodSync,
   mkdirSync,
+  readdirSync,
+  renameSync,
   rmSync,
   statSync,
   symlinkSync,
@@ -11,7 +13,7 @@ import { dirname } from 'node:path'
 import t, { type Test } from 'tap'
 import { findReaderFiles } from '../../src/jobs/mail/reader-files.ts'
 import { jobRequest } from '../../src/jobs/requests/job-request.ts'
-import { withMovedPaths } from '../../src/jobs/schedules/moved-paths.ts'
+import { withMovedPaths, withTeamLinks } from '../../src/jobs/schedules/moved-paths.ts'
 import { HARMLESS_SCRIPT, OUTSIDE_SCRIPT } from '../../src/system/formats/outside-scripts.ts'
 import { withValues } from '../../src/system/program-text.ts'
 import { parameterProblem } from '../../src/jobs/requests/parameter-problem.ts'
@@ -112,6 +114,29 @@ t.test('a schedule follows a move with all its paths, and only with whole names'
     })
   t.strictSame(withMovedPaths(inFolder('/p'), [{ from: '/p', to: '/q/$&' }]), inFolder('/q/$&'))
   t.equal(withMovedPaths(inFolder('/p2'), [{ from: '/p', to: '/q' }]), undefined)
+})
+
+t.test(
+  'a move in a team folder also counts for its link in the home, and the reverse',
+  async (t) => {
+    const movesAfter = (from: string, to: string) =>
+      withTeamLinks([{ from, to }], { home: '/home/ann', teams: '/srv/teams' }).slice(1)
+    const real = { from: '/srv/teams/lab/a.py', to: '/srv/teams/lab/b.py' }
+    const linked = { from: '/home/ann/teams/lab/a.py', to: '/home/ann/teams/lab/b.py' }
+    t.strictSame(movesAfter(real.from, real.to), [linked])
+    t.strictSame(movesAfter(linked.from, linked.to), [real])
+    t.strictSame(movesAfter(real.from, '/data/a.py'), [{ from: linked.from, to: '/data/a.py' }])
+    t.strictSame(movesAfter('/home/ann/teams/lab', '/home/ann/lab'), [], 'only the link has moved')
+  },
+)
+
+t.test('a schedule removes earlier results whose folder was renamed', async (t) => {
+  const { project, after } = scheduleIn(t, { 'old/a': 'x', 'old/b': 'x', 'old/c': 'x' })
+  for (const name of 'ab') await after('complete', `old/${name}`)
+  renameSync(project.path('old'), project.path('new'))
+  const { stderr } = await after('complete', 'new/c')
+  t.strictSame(readdirSync(project.path('new')), ['b', 'c'])
+  t.match(stderr, /^atelier: Note: Removed /, 'a note is never the reason of a failure')
 })
 
 t.test('the dialog refuses a parameter that the document lacks', async (t) => {

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import type { UserFiles } from '../../jobs/requests/read-script.ts'
 import { schedulesWithoutFile } from '../../jobs/schedules/missing-files.ts'
+import { withTeamLinks } from '../../jobs/schedules/moved-paths.ts'
 import type { Schedule } from '../../jobs/schedules/schedule.ts'
 import type { Schedules } from '../../jobs/schedules/schedules.ts'
 import { type AuditedDeps, recordRequest } from '../admin/audited-requests.ts'
@@ -42,15 +43,22 @@ const moveSchedulePaths = {
 interface SchedulePathDeps extends AuditedDeps {
   readonly schedules: Pick<Schedules, 'listSchedules' | 'followMoves'>
   readonly userFiles: UserFiles
+  /** The directory of the team folders; undefined if the site has none. */
+  readonly teams: string | undefined
+  /** Returns undefined if this server has no such account. */
+  readonly homeOf: (user: string) => Promise<string | undefined>
 }
 
 /** The routes that keep schedules and their files together. */
 export function schedulePathRoutes(api: Api, deps: SchedulePathDeps): void {
-  const { schedules, userFiles } = deps
+  const { schedules, userFiles, teams, homeOf } = deps
   api.add('read', listSchedulesWithoutFile, async ({ user }) =>
     toResponse(await schedulesWithoutFile(userFiles, await schedules.listSchedules(user))),
   )
-  api.add('jobs', moveSchedulePaths, async ({ user, origin, body: { moves, preview }, ctx }) => {
+  api.add('jobs', moveSchedulePaths, async ({ user, origin, body, ctx }) => {
+    const { preview } = body
+    const home = teams && (await homeOf(user))
+    const moves = teams && home ? withTeamLinks(body.moves, { home, teams }) : body.moves
     const affected = await schedules.followMoves(user, moves, { preview, origin })
     for (const { id, name, request } of preview ? [] : affected) {
       const details = { schedule: id, name, script: request.script, fields: ['request'] }

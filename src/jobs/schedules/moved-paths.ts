@@ -1,3 +1,4 @@
+import { posix } from 'node:path'
 import type { JobRequest } from '../workbench-job.ts'
 
 /** A file or folder that has a new path. */
@@ -30,4 +31,21 @@ export function withMovedPaths(
     ...(notify?.files && { notify: { ...notify, files: notify.files.map(follow) } }),
   }
   return isMoved ? moved : undefined
+}
+
+/** Adds to each move within a team folder the same move by its other path. `home` has a link to each folder of `teams`. */
+export function withTeamLinks(
+  moves: readonly Move[],
+  { home, teams }: { readonly home: string; readonly teams: string },
+): readonly Move[] {
+  const [links, folders] = [posix.join(home, 'teams/'), posix.join(teams, '/')]
+  const translate = (source: string, target: string): readonly Move[] => {
+    const toTarget = (path: string) =>
+      path.startsWith(source) ? target + path.slice(source.length) : path
+    // A move of the link itself leaves the team folder where it is.
+    return moves
+      .filter(({ from }) => from.startsWith(source) && from.includes('/', source.length))
+      .map(({ from, to }) => ({ from: toTarget(from), to: toTarget(to) }))
+  }
+  return [...moves, ...translate(folders, links), ...translate(links, folders)]
 }

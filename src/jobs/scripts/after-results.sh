@@ -30,6 +30,8 @@ print_digest() { { sha256sum <"$1"; } 2>/dev/null | cut -c-64; }
 remove_run() {
   while IFS= read -r line; do
     file=${line#* }
+    # The schedule may have followed a move of its folder. The name of a result has the id of its job.
+    [ -e "$file" ] || file=$results_folder/${file##*/}
     if [ ! -f "$file" ] || [ -L "$file" ]; then :
     elif [ "$(print_digest "$file")" != "${line%% *}" ]; then note "The earlier result $file stays, because it was changed."
     elif rm -f -- "$file"; then note "Removed the earlier result $file."
@@ -59,6 +61,7 @@ keep_last_runs() {
 
 outcome=$1
 shift
+results_folder=${1%/*}
 for file; do
   case "$file" in *.html) warn_of_scripts "$file" && warn_of_linked_files "$file" ;; esac
 done

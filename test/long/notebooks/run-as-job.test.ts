@@ -98,6 +98,15 @@ t.test('a notebook becomes a schedule in JupyterLab, which follows its moves', a
   t.match(decodeURIComponent(tab.url()), `${home}/thesis/out/sales.`)
   t.notOk(existsSync(join(home, 'study')))
 
+  await shell('mv thesis/out thesis/results')
+  await tab.goBack()
+  await tab.reload()
+  await tab.getByText(`The result is not in ${home}/thesis/out.`).waitFor()
+  const moves = [{ from: `${home}/thesis/out`, to: `${home}/thesis/results` }]
+  await user.request('POST', '/api/v1/schedule-paths/move', { moves })
+  await tab.reload()
+  await tab.getByRole('link', { name: 'Open HTML' }).waitFor()
+
   await shell('mv thesis elsewhere')
   await tab.goto(user.address)
   await tab.getByText('Its file is missing').waitFor()

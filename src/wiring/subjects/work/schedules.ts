@@ -15,6 +15,7 @@ import { Schedules } from '../../../jobs/schedules/schedules.ts'
 import type { SiteImages } from '../../../images/site-images.ts'
 import type { ExternalClusters } from '../../../launcher/external-clusters.ts'
 import type { LauncherClient } from '../../../launcher/service/client.ts'
+import { findAccount } from '../../../system/accounts/accounts.ts'
 import type { OpenedNode } from '../../joined-cluster.ts'
 import type { HomesSubject } from '../files/homes.ts'
 import type { LimitsSubject } from './limits.ts'
@@ -83,7 +84,14 @@ export function wireSchedules({ live, database, log }: OpenedNode, deps: Schedul
         audit,
         clientOf,
       })
-      schedulePathRoutes(api, { schedules, userFiles: homes.fileServers, audit, clientOf })
+      schedulePathRoutes(api, {
+        schedules,
+        userFiles: homes.fileServers,
+        teams: live.config.teams.directory,
+        homeOf: async (user) => (await findAccount(user))?.home,
+        audit,
+        clientOf,
+      })
     },
     tasks: [runSchedules],
   }
