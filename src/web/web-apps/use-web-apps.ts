@@ -7,7 +7,6 @@ import {
 import type { Items } from '../api/session-view.ts'
 import { withSeen } from '../../system/seen-query.ts'
 import { useServices } from '../api/services.tsx'
-import { showProblem } from '../shell/show-problem.ts'
 import { useRead, useItems } from '../api/use-read.ts'
 
 const FAST_MS = 2000
@@ -52,7 +51,7 @@ export function useWebApps(id: string, wanted: boolean): UseQueryResult<WebAppLi
   })
 }
 
-/** Opens a web app of the session for others; null closes it for them. */
+/** Opens a web app of the session for others; null closes it for them. The caller reports a failure. */
 export function useShareApp(
   id: string,
 ): UseMutationResult<unknown, Error, { port: number; audience: AppAudience | null }> {
@@ -65,11 +64,6 @@ export function useShareApp(
         ? api.request('DELETE', path)
         : api.request('PUT', withSeen(path, { run: cache.latest(id)?.run }), { body: audience })
     },
-    onError: (error, { audience }) =>
-      showProblem(
-        audience === null ? 'The web app is still open for others' : 'The web app was not opened',
-        error,
-      ),
     onSettled: () => queries.invalidateQueries({ queryKey: listKey(id) }),
   })
 }

@@ -3,6 +3,9 @@ import { useState, type FormEvent, type ReactNode } from 'react'
 import { openingPath } from '../../sessions/web-apps/app-address.ts'
 import { CopyButton } from '../shell/copy-button.tsx'
 import { SmallButton } from '../shell/buttons.tsx'
+import { forgetError, problemsByField } from '../shell/problems-by-field.ts'
+import { showProblem } from '../shell/show-problem.ts'
+import { Problem } from '../shell/load-problem.tsx'
 import { Hint } from '../shell/texts.ts'
 import { useShareApp, type AppAudience, type WebAppList } from './use-web-apps.ts'
 
@@ -25,9 +28,12 @@ export function WebAppRow({
   const [asking, setAsking] = useState(false)
   const share = useShareApp(id)
   const path = openingPath({ id, port })
-  const open = (wanted: AppAudience | null): void => {
-    // After a failure, the form keeps the names, so that users can correct them.
-    share.mutate({ port, audience: wanted }, { onSuccess: () => setAsking(false) })
+  const close = (): void => {
+    setAsking(false)
+    share.mutate(
+      { port, audience: null },
+      { onError: (error) => showProblem('The web app is still open for others', error) },
+    )
   }
   return (
     <Stack gap="xs">
@@ -48,17 +54,26 @@ export function WebAppRow({
         <Group gap="xs">
           <Text size="sm">{audienceWords(audience)}</Text>
           <CopyButton text={new URL(path, window.location.origin).href} label="Copy link" />
-          <SmallButton aria-label={`Close port ${port} for others`} onClick={() => open(null)}>
+          {sharing !== 'nobody' && !asking && (
+            <SmallButton
+              aria-label={`Change the users of port ${port}`}
+              onClick={() => setAsking(true)}
+            >
+              Change…
+            </SmallButton>
+          )}
+          <SmallButton aria-label={`Close port ${port} for others`} onClick={close}>
             Close for others
           </SmallButton>
         </Group>
       )}
       {asking && (
         <AudienceForm
+          id={id}
+          port={port}
+          audience={audience}
           mayBeEveryone={sharing === 'everyone'}
-          isPending={share.isPending}
-          onOpen={open}
-          onCancel={() => setAsking(false)}
+          onClose={() => setAsking(false)}
         />
       )}
     </Stack>
@@ -66,25 +81,32 @@ export function WebAppRow({
 }
 
 function AudienceForm({
+  id,
+  port,
+  audience,
   mayBeEveryone,
-  isPending,
-  onOpen,
-  onCancel,
+  onClose,
 }: {
+  id: string
+  port: number
+  audience: AppAudience | undefined
   mayBeEveryone: boolean
-  isPending: boolean
-  onOpen: (audience: AppAudience) => void
-  onCancel: () => void
+  onClose: () => void
 }): ReactNode {
-  const [everyone, setEveryone] = useState(false)
-  const [text, setText] = useState('')
+  const share = useShareApp(id)
+  const { fields, rest } = problemsByField(share.error, ['users'])
+  const [everyone, setEveryone] = useState(mayBeEveryone && audience?.everyone === true)
+  const [text, setText] = useState(audience?.users.join(', ') ?? '')
   const users = namesIn(text)
   const submit = (event: FormEvent): void => {
     event.preventDefault()
-    onOpen({ everyone, users: everyone ? [] : users })
+    share.mutate(
+      { port, audience: { everyone, users: everyone ? [] : users } },
+      { onSuccess: onClose },
+    )
   }
   return (
-    <form onSubmit={submit}>
+    <form onSubmit={submit} onChange={forgetError(share)}>
       <Stack gap="xs">
         <Text size="sm">
           Others see the app and nothing else of your session. The app runs with your rights, so
@@ -102,21 +124,23 @@ function AudienceForm({
             label="User names"
             placeholder="ada, grace"
             value={text}
+            error={fields.users}
             onChange={(event) => setText(event.currentTarget.value)}
             autoFocus
           />
         )}
+        {rest !== null && <Problem title="The web app was not opened">{rest}</Problem>}
         <Group gap="xs">
           <Button
             type="submit"
             size="compact-md"
             fz="sm"
             disabled={!everyone && users.length === 0}
-            loading={isPending}
+            loading={share.isPending}
           >
             Open for them
           </Button>
-          <SmallButton onClick={onCancel}>Cancel</SmallButton>
+          <SmallButton onClick={onClose}>Cancel</SmallButton>
         </Group>
       </Stack>
     </form>

@@ -174,8 +174,18 @@ t.test('the owner opens an app for colleagues, sees this in the list, and ends i
   await dialog.getByRole('button', { name: 'Open for them' }).click()
   await dialog.getByText('Open for ada, grace').waitFor()
   await screenshot(page, 'web-apps-shared')
+  await dialog.getByRole('button', { name: 'Change the users of port 8050' }).click()
+  const names = dialog.getByLabel('User names')
+  t.equal(await names.inputValue(), 'ada, grace')
+  await names.fill('ada, grace, alan')
+  await dialog.getByRole('button', { name: 'Open for them' }).click()
+  await dialog.getByText('Open for ada, grace, alan').waitFor()
   await dialog.getByRole('button', { name: 'Close port 8050 for others' }).click()
   await dialog.getByText('Open for ada, grace').waitFor({ state: 'detached' })
-  t.same(asked, [{ everyone: false, users: ['ada', 'grace'] }, null])
+  t.same(asked, [
+    { everyone: false, users: ['ada', 'grace'] },
+    { everyone: false, users: ['ada', 'grace', 'alan'] },
+    null,
+  ])
   t.strictSame(errors(), [])
 })
