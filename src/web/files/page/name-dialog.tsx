@@ -6,6 +6,7 @@ import { useServices } from '../../api/services.tsx'
 import { offerToFollow } from '../../schedules/follow-moves.tsx'
 import { DialogButtons } from '../../shell/buttons.tsx'
 import { Problem } from '../../shell/load-problem.tsx'
+import { forgetError, problemText } from '../../shell/problems-by-field.ts'
 import { FOLDERS } from './folder-query.ts'
 
 /** What gets a name: an existing file or folder, or a new folder. */
@@ -58,7 +59,7 @@ function NameForm({ naming, onClose }: { naming: Naming; onClose: () => void }):
     if (name !== '' && !save.isPending) save.mutate()
   }
   return (
-    <form onSubmit={submit}>
+    <form onSubmit={submit} onChange={forgetError(save)}>
       <Stack>
         <TextInput
           label="Name"
@@ -74,7 +75,7 @@ function NameForm({ naming, onClose }: { naming: Naming; onClose: () => void }):
           }}
           onChange={(event) => setName(event.currentTarget.value)}
         />
-        {save.error !== null && <Problem>{save.error.message}</Problem>}
+        {save.error !== null && <Problem>{problemText(save.error)}</Problem>}
         <DialogButtons onCancel={onClose}>
           <Button type="submit" disabled={name === ''} loading={save.isPending}>
             {naming.kind === 'folder' ? 'Create folder' : 'Rename'}
