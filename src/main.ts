@@ -9,6 +9,7 @@ import { isatty } from 'node:tty'
 import { fileURLToPath } from 'node:url'
 import type { ParentChannel } from './cli/context.ts'
 import { runCommand } from './cli/run-command.ts'
+import { standardOutput } from './cli/standard-output.ts'
 
 const version = readFileSync(new URL('version.txt', import.meta.url), 'utf8').trim()
 const terminals = [0, 1, 2].filter((descriptor) => isatty(descriptor))
@@ -51,9 +52,7 @@ function parentChannel(): ParentChannel | undefined {
   }
 }
 
-// The reader of our output may exit first, and the terminal may close. Neither is an error.
-for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined)
-
+const { stdout, finish } = standardOutput(process)
 const context = {
   version,
   script: fileURLToPath(import.meta.url),
@@ -65,12 +64,12 @@ const context = {
   get stdin() {
     return process.stdin
   },
-  stdout: process.stdout,
+  stdout,
   stderr: process.stderr,
   parent: parentChannel(),
   stopSignal,
 }
-const exitCode = await runCommand(context, process.argv.slice(2))
+const exitCode = await finish(await runCommand(context, process.argv.slice(2)))
 if (isTerminalGone()) {
   // Exits by SIGHUP, because Node's own exit aborts if it cannot restore the terminal.
   process.removeAllListeners('SIGHUP')

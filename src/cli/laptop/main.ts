@@ -7,13 +7,12 @@ import { sessionCommand } from '../commands/users/session-command.ts'
 import { sshCommand, sshConfigCommand } from '../commands/users/ssh-command.ts'
 import type { CliContext } from '../context.ts'
 import { runProgram, withCommands } from '../run-program.ts'
+import { standardOutput } from '../standard-output.ts'
 
 /** The server puts this before the program when users download it. */
 declare const ATELIER_VERSION: string
 
-// The reader of our output may exit first, and the terminal may close. Neither is an error.
-for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined)
-
+const { stdout, finish } = standardOutput(process)
 const context: CliContext = {
   version: ATELIER_VERSION,
   script: process.argv[1] ?? '',
@@ -24,7 +23,7 @@ const context: CliContext = {
   get stdin() {
     return process.stdin
   },
-  stdout: process.stdout,
+  stdout,
   stderr: process.stderr,
   parent: undefined,
   stopSignal() {
@@ -44,6 +43,6 @@ const commands = [
   sshCommand,
   sshConfigCommand,
 ].map((create) => create(context))
-void runProgram(withCommands(program, commands, context), context, process.argv.slice(2)).then(
-  (exitCode) => process.exit(exitCode),
-)
+void runProgram(withCommands(program, commands, context), context, process.argv.slice(2))
+  .then(finish)
+  .then((exitCode) => process.exit(exitCode))

@@ -18,3 +18,14 @@ t.test('a pipe gets all output of a command, also beyond its buffer', async (t) 
 t.test('a command ends if its reader leaves early', async (t) => {
   t.equal((await inShell(`${COMMAND} | head -c 1`)).stdout, '#')
 })
+
+for (const [what, line] of [
+  ['nothing', 'PRINT >/dev/full'],
+  ['only a part', "trap '' XFSZ; ulimit -f 1; PRINT >FILE"],
+] as const)
+  t.test(`a command fails like cat if ${what} of its output is written`, async (t) => {
+    const run = (print: string) => inShell(line.replace('PRINT', print).replace('FILE', file))
+    const file = `${t.testdir()}/out`
+    await t.rejects(run('cat atelier.example.toml'), { exitCode: 1 })
+    await t.rejects(run(COMMAND), { exitCode: 1, stderr: /The output is incomplete: E/ })
+  })
