@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Audit } from '../../audit/audit-event.ts'
 import type { ChainKey } from '../../audit/chain.ts'
 import { entriesAbout, erasedEntry, type PersonalEntries } from '../../audit/personal-entries.ts'
+import { searchEntries } from '../../audit/search-entries.ts'
 import { AtelierError } from '../../errors.ts'
 import type { SignIns } from '../sign-ins.ts'
 import type { KnownUsers } from './known-users.ts'
@@ -117,9 +118,9 @@ export class PersonalData {
   }
 
   async #untilStored(pseudonym: string): Promise<void> {
-    const page = { after: 0, limit: 1 }
     for (let tries = 0; tries < WAITS.times; tries += 1) {
-      if ((await this.#deps.entries.list({ user: pseudonym }, page)).length > 0) return
+      const { entries } = await searchEntries(this.#deps.entries, { user: pseudonym }, { limit: 1 })
+      if (entries.length > 0) return
       await sleep(WAITS.ms)
     }
     const message = 'The audit log is still storing earlier entries. Try again in a minute.'
