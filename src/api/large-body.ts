@@ -1,4 +1,6 @@
 import { z } from 'zod'
+// A value from `z.core` would keep all of zod in the bundles.
+import { $ZodCheckMaxLength } from 'zod/v4/core'
 import { badInput, type InputProblem, MAX_LISTED_PROBLEMS } from '../errors.ts'
 
 /** No valid request has an object with more keys. The variables of a job reach their own limit with half as many. */
@@ -68,7 +70,7 @@ function unwrap(schema: z.core.$ZodType): z.core.$ZodType {
 }
 
 function maxLengthOf({ def }: z.ZodArray): number {
-  const limit = def.checks?.find((check) => check instanceof z.core.$ZodCheckMaxLength)
+  const limit = def.checks?.find((check) => check instanceof $ZodCheckMaxLength)
   return limit?._zod.def.maximum ?? Infinity
 }
 
