@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto'
+import { createHash, randomUUID } from 'node:crypto'
 import { closeSync, fdatasync, futimesSync, openSync, writeFileSync } from 'node:fs'
 import { posix } from 'node:path'
 import { promisify } from 'node:util'
@@ -6,6 +6,7 @@ import { AtelierError } from '../errors.ts'
 import { PackReader } from '../system/files/pack.ts'
 import { Semaphore } from '../system/semaphore.ts'
 import type { FileBin } from './bin.ts'
+import { exists } from './changes.ts'
 import { disk } from './disk.ts'
 import { discard, PARTIAL, removeAbandoned } from './drafts.ts'
 import { oncePerFolder } from './each-path.ts'
@@ -18,7 +19,7 @@ import { finishUpload, requireAvailable } from './upload-target.ts'
 /** Files wait for the disk side by side. One of Node's four threads stays free for other requests. */
 const syncs = new Semaphore({ atOnce: 3 })
 /** More files are not open at once. */
-const AT_ONCE = 200
+const AT_ONCE = 64
 
 /** Receives small files in one request, and returns the result for each. A file gets its name once it is on the disk. */
 export async function receiveFiles(
@@ -48,7 +49,11 @@ export async function receiveFiles(
       old?.isFile() && old.size === content.length && Math.round(old.mtimeMs) === modifiedAt
     if (mayBeSame && content.equals(await disk.readFile(onDisk(target)))) return target
     await requireAvailable(target, replace)
-    const partial = posix.join(parent.real, PARTIAL + randomUUID())
+    // A repeated request has the same draft, and so removes what a killed file server has left. Another request may still use it.
+    const digest = createHash('sha256').update(target).update(content).digest('base64url')
+    const usual = posix.join(parent.real, PARTIAL + digest)
+    const isTaken = await exists(usual)
+    const partial = isTaken ? posix.join(parent.real, PARTIAL + randomUUID()) : usual
     try {
       await about(target, 'write', () => writeDurably(partial, content, modifiedAt))
       await share(parent.shared, partial)
@@ -57,6 +62,7 @@ export async function receiveFiles(
       await discard(partial)
       throw error
     }
+    if (isTaken) await discard(usual)
     return target
   }
 

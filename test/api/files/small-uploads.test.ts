@@ -1,10 +1,19 @@
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import {
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  statSync,
+  watch,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import t, { type Test } from 'tap'
 import { movedResponse } from '../../../src/api/files/file-json.ts'
 import type { SmallUploads } from '../../../src/files/protocol.ts'
 import { needs } from '../../fixtures/needs.ts'
+import { until } from '../../fixtures/until.ts'
 import { fillDisk, mountSmallDisk, testFiles } from './fixtures.ts'
 
 const modifiedAt = 1_000_000_000_000
@@ -53,6 +62,18 @@ t.test('a repeated request succeeds only for the same content', async (t) => {
   await send({ same: 'one', other: 'two' })
   t.strictSame(await send({ same: 'one', other: 'six' }), [null, 'FILE_EXISTS'])
   t.equal(read('other'), 'two')
+})
+
+t.test('a repeated request removes the draft that a killed file server has left', async (t) => {
+  const { home, send, read } = await setUp(t)
+  const names = new Set<string | null>()
+  const watcher = watch(home, (_, name) => names.add(name))
+  await send({ a: 'one' })
+  const draft = await until(() => [...names].find((name) => name?.startsWith('.atelier-upload-')))
+  watcher.close()
+  renameSync(join(home, 'a'), join(home, draft ?? ''))
+  t.strictSame(await send({ a: 'one' }), [null])
+  t.strictSame([readdirSync(home), read('a')], [['a'], 'one'])
 })
 
 t.test('a replaced file goes to the bin, and a folder is never replaced', async (t) => {
