@@ -74,7 +74,8 @@ export function FileBrowser({
         setActive(Math.max(current - PAGE, 0))
         break
       case 'Enter':
-        if (chosen !== undefined) take(chosen)
+        if (text.startsWith('/')) go(text)
+        else if (chosen !== undefined) take(chosen)
         break
       case 'Backspace':
         if (text !== '' || data?.parent == null) return
@@ -207,7 +208,7 @@ function statusOf({
         : 'No matches'
   const others = hidden > 0 && wanted !== 'folder' ? `, ${hidden} hidden` : ''
   const rest = more
-    ? ' This folder is too large to list completely. You can type the path instead.'
+    ? ' This folder is too large to list completely. To open a folder, type its full path and press Enter.'
     : ''
   return `${found}${others}.${rest}`
 }
