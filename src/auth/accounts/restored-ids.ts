@@ -1,5 +1,9 @@
 // Decides which ids hold after a restore. A server that has started on an empty database has given names of the backup
 // new ids. The backup's ids win, because people's files and the ACLs of team folders have them.
+//
+// A restore retires the later ids, so each Launcher removes its account or group and creates the backup's. Only a restore
+// decides that: a node cannot tell whether the database or its own copy has the id that people's files have. If a home
+// already has the later uid, the restore refuses, because Atelier changes the owner of no file.
 import type { Assignment } from '../../launcher/service/accounts/assignment.ts'
 import { mayClaim } from './assigning-sign-in.ts'
 

@@ -46,6 +46,7 @@ interface UserAccessDeps {
 /**
  * Decides whether a user has access: the rules for accounts must admit the name, and it must still belong to the same
  * person. Its first use binds a name to the uid of its account. As a task, it binds the names of earlier releases.
+ * Another uid or identity is refused, but nothing is deleted, because the name service may have given a wrong answer.
  */
 export class UserAccess implements Task {
   readonly name = 'bind-users'

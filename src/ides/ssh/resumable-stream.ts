@@ -30,7 +30,8 @@ interface Control {
 
 /**
  * One end of a byte stream that outlives its WebSockets. It emits `detached` when it needs a new WebSocket, and `closed`
- * once when the stream is over, with a reason for the user or an empty text.
+ * once when the stream is over, with a reason for the user or an empty text. Each end keeps what the other has not
+ * confirmed, so any node can continue the stream.
  */
 export class ResumableStream extends EventEmitter<{
   detached: []

@@ -4,6 +4,16 @@
 # and asks every second until it has saved. If it leaves or falls silent before, the server writes. The file gets nothing
 # but output, and only below the code that ran. Everything else becomes an unsaved version, which the next page offers to
 # the user. Pages ask for the output that they have missed, also before they save.
+#
+# Only a run that succeeded replaces a saved result. The server never merges code into the file, because it cannot tell a
+# split from an edit.
+#
+# The existing packages break other things, as tried with JupyterLab 4.7:
+# - jupyter-collaboration 5.0 and jupyter-server-nbmodel 0.2 each lose the output. Together they show widgets as text, and
+#   mishandle updates of displays.
+# - jupyter-server-documents 0.3 does the same, and refuses input().
+# - jupyter-server-documents and jupyter-collaboration drop a page's edit if the file changes on disk. They also keep SQLite
+#   in the home, which may be on NFS.
 from __future__ import annotations
 
 import atexit
