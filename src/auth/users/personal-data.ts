@@ -65,7 +65,7 @@ export class PersonalData {
   /** Erases a user, and returns the pseudonym. Waits for a running erasure first. Throws USER_NOT_FOUND and USER_HAS_WORK. */
   async eraseUser(name: string, by: Administrator): Promise<string> {
     const { store } = this.#deps
-    // An erasure also rewrites the audit log, outside its transaction. So it first marks the user's row.
+    // An erasure also rewrites the audit log, which takes several transactions. So it first marks the user's row.
     while (!(await store.beginErasure(name))) await sleep(ERASURE_POLL_MS)
     try {
       return await this.#erase(name, by)
