@@ -43,6 +43,7 @@ async function measure(feature: Feature, size: number): Promise<Row[]> {
         ours: await time(trial, way, clock),
         plain: await time(trial, trial.plain, clock),
       })
+    await site.closeBrowsers()
     const { name, unit, plainTool, targets } = feature
     const target = size > feature.size ? targets?.[through] : undefined
     results.push({ name, size, unit, through, plainTool, target, rounds: rounds.slice(1) })

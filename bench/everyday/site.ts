@@ -1,7 +1,6 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import pg from 'pg'
-import { chromium } from 'playwright-core'
 import { SCOPES } from '../../src/auth/api-token.ts'
 import { ApiUser } from '../../test/fixtures/api.ts'
 import { SERVERS } from '../many-sessions/load-plan.ts'
@@ -27,10 +26,6 @@ export async function startSite(directory: string) {
   const address = `http://127.0.0.1:${servers[0]?.port}`
   const database = new pg.Client({ connectionString: databaseUrl })
   await database.connect()
-  const browser = await chromium.launch({
-    executablePath: '/usr/bin/chromium',
-    args: ['--no-sandbox', '--disable-gpu'],
-  })
   const unused = [...STUDENTS]
   const users: User[] = []
 
@@ -48,7 +43,7 @@ export async function startSite(directory: string) {
       expiresInDays: 1,
     })
     const home = join(directory, 'home', name)
-    const user = new User({ name, uid: statSync(home).uid, home, api, token: body.token, browser })
+    const user = new User({ name, uid: statSync(home).uid, home, api, token: body.token })
     users.push(user)
     return user
   }
@@ -59,5 +54,6 @@ export async function startSite(directory: string) {
     /** Signs in a user with an empty home. */
     newUser: () => signIn(unused.shift() ?? ''),
     leavePages: () => Promise.all(users.map((user) => user.leave())),
+    closeBrowsers: () => Promise.all(users.map((user) => user.closeBrowser())),
   }
 }

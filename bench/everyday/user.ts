@@ -1,7 +1,7 @@
 import { equal } from 'node:assert/strict'
 import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
-import type { Browser, Page } from 'playwright-core'
+import { type Browser, chromium, type Page } from 'playwright-core'
 import type { ApiUser } from '../../test/fixtures/api.ts'
 
 const MAIN = fileURLToPath(new URL('../../src/main.js', import.meta.url))
@@ -12,12 +12,12 @@ interface UserDeps {
   readonly home: string
   readonly api: ApiUser
   readonly token: string
-  readonly browser: Browser
 }
 
 /** A signed-in user with a shell, the API, the command line and a browser. */
 export class User {
   readonly #deps: UserDeps
+  #browser: Browser | undefined
   #page: Page | undefined
 
   constructor(deps: UserDeps) {
@@ -73,11 +73,15 @@ export class User {
 
   /** Opens a page in a new tab, whose browser has Atelier's scripts in its cache. */
   async open(path: string): Promise<Page> {
-    const { api, browser } = this.#deps
+    const { api } = this.#deps
+    this.#browser ??= await chromium.launch({
+      executablePath: '/usr/bin/chromium',
+      args: ['--no-sandbox', '--disable-gpu'],
+    })
     const [name = '', value = ''] = api.cookie.split('=')
     const context =
       this.#page?.context() ??
-      (await browser.newContext({ baseURL: api.address, reducedMotion: 'reduce' }))
+      (await this.#browser.newContext({ baseURL: api.address, reducedMotion: 'reduce' }))
     context.setDefaultTimeout(90_000)
     await context.addCookies([{ name, value, url: api.address }])
     await this.#page?.close()
@@ -86,7 +90,13 @@ export class User {
     return this.#page
   }
 
-  /** Closes the tab, so that it does no work while another way is timed. */
+  /** Ends the browser, because even its empty windows use the processor. */
+  async closeBrowser(): Promise<void> {
+    await this.#browser?.close()
+    this.#browser = this.#page = undefined
+  }
+
+  /** Leaves the page, so that it does no work while the plain tool is timed. */
   async leave(): Promise<void> {
     await this.#page?.goto('about:blank')
   }
