@@ -16,8 +16,8 @@ import type { Moved, SmallFile, SmallUploads } from './protocol.ts'
 import { findSharedFolder, makeFolderIn, share } from './shared-folder.ts'
 import { finishUpload, requireAvailable } from './upload-target.ts'
 
-/** Files wait for the disk side by side. One of Node's four threads stays free for other requests. */
-const syncs = new Semaphore({ atOnce: 3 })
+/** Files wait for the disk side by side. Four of the file server's 16 threads stay free for other requests. */
+const syncs = new Semaphore({ atOnce: 12 })
 /** More files are not open at once. */
 const AT_ONCE = 64
 
