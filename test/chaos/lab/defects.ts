@@ -5,7 +5,7 @@ import type { LAB_RULES } from './rules/rules.ts'
 export const LAB_DEFECTS: Readonly<Record<keyof typeof LAB_RULES, Defect>> = {
   work: {
     text: '"Remove" deletes files for good',
-    correct: /(forGood: \w+\.boolean\(\)\.default)\(false\)/,
+    correct: /(forGood: boolean\d*\(\)\.default)\(false\)/,
     wrong: '$1(true)',
     finding: /records are missing/,
   },

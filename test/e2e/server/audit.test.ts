@@ -83,8 +83,8 @@ t.test('each stored file of a shared upload is in the audit log', async (t) => {
   t.strictSame(
     (await auditEntries(user, { search: folder }, 2)).map(({ details }) => details),
     [
-      { path: join(folder, 'a'), bytes: 0 },
-      { path: join(folder, 'b'), bytes: 2 },
+      { path: join(folder, 'a'), bytes: 0, means: 'browser' },
+      { path: join(folder, 'b'), bytes: 2, means: 'browser' },
     ],
   )
 })
