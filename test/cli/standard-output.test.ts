@@ -26,6 +26,6 @@ for (const [what, line] of [
   t.test(`a command fails like cat if ${what} of its output is written`, async (t) => {
     const run = (print: string) => inShell(line.replace('PRINT', print).replace('FILE', file))
     const file = `${t.testdir()}/out`
-    await t.rejects(run('cat atelier.example.toml'), { exitCode: 1 })
-    await t.rejects(run(COMMAND), { exitCode: 1, stderr: /The output is incomplete: E/ })
+    await t.rejects(run('cat atelier.example.toml'), { message: /exit code 1:/ })
+    await t.rejects(run(COMMAND), { message: /exit code 1:.*output is incomplete: E/s })
   })
