@@ -72,7 +72,7 @@ export class Notices extends EventEmitter<{ changed: [] }> {
 
   /** Removes a notice, and returns it. Throws NOTICE_NOT_FOUND. */
   async removeNotice(id: string): Promise<Notice> {
-    const notice = (await this.#deps.store.all()).find((each) => each.id === id)
+    const notice = (await this.#deps.store.all()).find((stored) => stored.id === id)
     if (notice === undefined || !(await this.#deps.store.remove(id)))
       throw new AtelierError('NOTICE_NOT_FOUND')
     await this.#read()

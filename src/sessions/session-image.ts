@@ -17,6 +17,6 @@ export async function findSessionDigest(
 ): Promise<string | undefined> {
   if (options?.image == null || options.image !== session?.options?.image) return undefined
   if (session.jobId === null || session.cluster !== cluster) return undefined
-  const tag = (await launcher.get(session.jobId))?.tags.find((each) => each.startsWith(IMAGE_TAG))
+  const tag = (await launcher.get(session.jobId))?.tags.find((text) => text.startsWith(IMAGE_TAG))
   return tag && parseImageReference(tag.slice(IMAGE_TAG.length))?.digest
 }

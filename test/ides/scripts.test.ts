@@ -190,14 +190,14 @@ t.test('Jupyter offers a kernel for each of 210 environments', async (t) => {
     writeFileSync(join(environment, 'pyvenv.cfg'), 'version = 3.12.4\n')
   }
   // The listing that began with the session may still remove kernels that it has not seen.
-  await until(() => {
+  const listing = until(() => {
     run('/bin/sh "$ATELIER_DIRECTORY/list-kernels"', scratch, {
       ATELIER_RUNTIME: join(scratch, 'runtime'),
     })
     const kernels = readdirSync(join(scratch, 'share/jupyter/kernels'))
     return kernels.filter((name) => name.startsWith('atelier-')).length === 210
   })
-  t.pass()
+  await t.resolves(listing, 'each of the 210 environments has a kernel')
 })
 
 t.test('a folder remembers its environment until the default is chosen', async (t) => {

@@ -86,7 +86,7 @@ export async function membershipTest(group: string): Promise<(name: string) => P
     const undecided = all.filter(({ nonMembers }) => !nonMembers?.has(name))
     if (undecided.length < all.length) {
       const groups = await Promise.all(undecided.map(({ source }) => source.groupsOf(name)))
-      if (!groups.flat().some((each) => each && isSameIgnoringCase(each, group))) return false
+      if (!groups.flat().some((own) => own && isSameIgnoringCase(own, group))) return false
     }
     return (await findGroups(name, [group]))?.includes(group) ?? false
   }
