@@ -20,21 +20,32 @@ const root = dirname(fileURLToPath(import.meta.url))
 const ifStale = process.argv.includes('--if-stale')
 const shared = ['package-lock.json', 'build.js', 'tsconfig.json']
 
+/** CommonJS code in a module needs `require`. */
+const WITH_REQUIRE =
+  "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);"
+
 /**
- * The programs, by their path in dist/. Those for PAM run at every sign-in and job, so they must start fast. Their paths must never
- * change, because during an upgrade a Launcher of the previous version runs them.
+ * The programs that share their code, by their path in dist/. The paths of those for PAM must never change, because during an
+ * upgrade a Launcher of the previous version runs them.
  */
 const programs = {
   'src/main': 'src/main.ts',
   'src/plugin-kit': 'src/launcher/plugins/kit/index.ts',
   'src/pam/account': 'src/system/pam/account.ts',
   'src/pam/authenticate': 'src/system/pam/authenticate.ts',
-  'src/pam/session': 'src/system/pam/session.ts',
   'src/rstudio-front': 'src/ides/rstudio/front/main.ts',
   'src/app-front': 'src/ides/apps/front/main.ts',
   'src/ssh-front': 'src/ides/ssh/front/main.ts',
   'src/saml-thread': 'src/auth/saml/thread-main.ts',
   'docs/examples/plugin': 'docs/examples/plugin.ts',
+}
+
+/** Runs before and after each job, and starts a quarter faster as one file of CommonJS code. */
+const pamSession = {
+  entryPoints: { 'src/pam/session': 'src/system/pam/session.ts' },
+  format: 'cjs',
+  logOverride: { 'empty-import-meta': 'error' },
+  banner: { js: WITH_REQUIRE },
 }
 
 /**
@@ -232,11 +243,9 @@ const parts = [
         external: unbundled,
         plugins: [ownPlaces, adaptedPackages, requiredBuiltins],
         loader: { '.wasm': 'binary' },
-        // CommonJS packages load Node's own modules with `require`.
-        banner: {
-          js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);",
-        },
+        banner: { js: WITH_REQUIRE },
       })
+      const pam = await build({ ...common, ...pamSession, external: unbundled })
       await build({ ...common, ...runtimeReceiver })
       await build({ ...common, ...rstudioPages })
       const { buildRuntime } = await import('./packaging/runtime.js')
@@ -249,7 +258,7 @@ const parts = [
       const inputsOf = (...builds) => builds.flatMap(({ metafile }) => Object.keys(metafile.inputs))
       const notices = licenses(inputsOf(proxy, client)).replaceAll(/^/gm, '// ')
       appendFileSync(join(root, 'dist/src/client.js'), notices)
-      const bundled = inputsOf(single, split, desktop, proxy, client)
+      const bundled = inputsOf(single, split, pam, desktop, proxy, client)
       writeFileSync(join(root, 'dist/src/licenses.md'), licenses(bundled))
       run('tsc', [...onlyTypes, '--outDir', 'dist/src/plugin-kit', ...kitTypes])
       for (const file of filesBelow('src').filter((name) =>
