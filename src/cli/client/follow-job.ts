@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
-import { decodeFrames, piecesOf } from '../../jobs/output/output-frame.ts'
+import { decodeFrames } from '../../jobs/output/output-frame.ts'
 import type { ApiClient } from './api-client.ts'
 import { isPassing } from './own-jobs.ts'
 
@@ -53,7 +53,7 @@ async function writeStored({ client, id, from, write, signal }: JobFollower): Pr
   let at = from
   try {
     for await (const frame of decodeFrames(client.stream(path, signal))) {
-      for (const { type, bytes } of piecesOf(frame))
+      for (const { type, bytes } of frame.pieces)
         await write(type === 'stderr' ? 'stderr' : 'stdout', bytes)
       at = frame.to
     }

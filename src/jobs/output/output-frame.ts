@@ -17,16 +17,19 @@ export interface OutputFrame extends Header {
   readonly bytes: Buffer
 }
 
-/** Returns the bytes of each segment. */
-export function piecesOf({
-  from: offset,
-  segments,
-  bytes,
-}: OutputFrame): { type: OutputType; bytes: Buffer }[] {
-  return segments.map(({ type, from, to }) => ({
-    type,
-    bytes: bytes.subarray(from - offset, to - offset),
-  }))
+interface Piece {
+  readonly type: OutputType
+  readonly bytes: Buffer
+}
+
+/** Returns what `bytes` has of each segment. They begin at the offset `from`. */
+export function piecesOf({ from: offset, segments, bytes }: Omit<OutputFrame, 'to'>): Piece[] {
+  return segments
+    .filter(({ from, to }) => to > offset && from < offset + bytes.length)
+    .map(({ type, from, to }) => ({
+      type,
+      bytes: bytes.subarray(Math.max(0, from - offset), to - offset),
+    }))
 }
 
 export async function* encodeFrames(frames: AsyncIterable<OutputFrame>): AsyncGenerator<Buffer> {
@@ -36,28 +39,35 @@ export async function* encodeFrames(frames: AsyncIterable<OutputFrame>): AsyncGe
   }
 }
 
-/** Yields the frames in a body. An incomplete frame at the end is dropped. Throws if a header is invalid. */
-export async function* decodeFrames(body: AsyncIterable<Uint8Array>): AsyncGenerator<OutputFrame> {
-  let header: Header | undefined
-  let parts: Uint8Array[] = []
-  let missing = 0
+/**
+ * Yields the pieces of each frame in a body, and the offset after them. An incomplete frame at the end is dropped. Throws if a
+ * header is invalid. The pieces are not copied, because collecting the copies would take longer than the download.
+ */
+export async function* decodeFrames(
+  body: AsyncIterable<Uint8Array>,
+): AsyncGenerator<{ readonly to: number; readonly pieces: readonly Piece[] }> {
+  let line = ''
+  let frame: { header: Header; offset: number; pieces: Piece[] } | undefined
   for await (const chunk of body) {
-    let rest = chunk
+    let rest = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length)
     while (rest.length > 0) {
-      const end = header === undefined ? rest.indexOf(NEWLINE) + 1 || Infinity : missing
-      parts.push(rest.subarray(0, end))
-      missing = end - rest.length
-      rest = rest.subarray(end)
-      if (missing > 0) break
-      const bytes = Buffer.concat(parts)
-      parts = []
-      if (header === undefined) {
-        header = headerSchema.parse(JSON.parse(bytes.toString()))
-        missing = Math.max(0, header.to - header.from)
-      } else {
-        yield { ...header, bytes }
-        header = undefined
+      if (frame === undefined) {
+        const end = rest.indexOf(NEWLINE) + 1 || rest.length
+        line += rest.toString('latin1', 0, end)
+        rest = rest.subarray(end)
+        if (!line.endsWith('\n')) break
+        const header = headerSchema.parse(JSON.parse(line))
+        line = ''
+        frame = { header, offset: header.from, pieces: [] }
       }
+      const { to, segments } = frame.header
+      const bytes = rest.subarray(0, Math.max(0, to - frame.offset))
+      frame.pieces = frame.pieces.concat(piecesOf({ from: frame.offset, segments, bytes }))
+      frame.offset += bytes.length
+      rest = rest.subarray(bytes.length)
+      if (frame.offset < to) break
+      yield { to, pieces: frame.pieces }
+      frame = undefined
     }
   }
 }

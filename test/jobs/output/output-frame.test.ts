@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { Readable } from 'node:stream'
 import t from 'tap'
-import { decodeFrames, encodeFrames, piecesOf } from '../../../src/jobs/output/output-frame.ts'
+import { decodeFrames, encodeFrames } from '../../../src/jobs/output/output-frame.ts'
 import { CHUNK } from '../../../src/jobs/output/output-reader.ts'
 import { OutputWriter } from '../../../src/jobs/output/output-writer.ts'
 import { readFrames } from '../../../src/jobs/output/read-frames.ts'
@@ -39,7 +39,7 @@ t.test('frames return the bytes of each stream, however the body is split', asyn
     fc.integer({ min: 1, max: 300 }),
     async (start, chunkSize) => {
       const written: Written = [...start, ['stdout', Buffer.from('end\n')]]
-      const pieces = (await decode(await bodyOf(written), chunkSize)).flatMap(piecesOf)
+      const pieces = (await decode(await bodyOf(written), chunkSize)).flatMap((frame) => frame.pieces)
       for (const stream of ['stdout', 'stderr']) {
         assert.deepEqual(
           Buffer.concat(pieces.filter(({ type }) => type === stream).map((piece) => piece.bytes)),
