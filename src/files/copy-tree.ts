@@ -174,9 +174,10 @@ export class TreeCopy {
         : copyContent(source, copy, found))
       // Node also copies the group.
       if (inherited !== undefined) await disk.chown(copy, -1, inherited).catch(() => undefined)
-      if (!this.#deps.enters) await this.#keepGroup(copy, found)
+      const { gid, mode } = await disk.stat(copy)
+      if (!this.#deps.enters && gid !== found.gid) await this.#keepGroup(copy, found)
       // The copy has another owner, whose rights a setuid program would get.
-      if (((await disk.stat(copy)).mode & 0o7777) !== this.#modeOf(found))
+      if ((mode & 0o7777) !== this.#modeOf(found))
         await disk.chmod(copy, this.#modeOf(found)).catch((error: unknown) => {
           // A file system without permissions is good enough for a plain copy.
           if ((found.mode & 0o7777) !== this.#modeOf(found)) throw error

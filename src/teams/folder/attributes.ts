@@ -8,6 +8,8 @@ export interface Attributes {
   write(path: string, all: Iterable<readonly [name: string, value: Buffer]>): void
 }
 
+const NONE = Buffer.alloc(0)
+
 /** Binds the calls. The caller loads koffi, because the file server must also start where koffi is missing. */
 export function bindAttributes(koffi: typeof Koffi): Attributes {
   const libc = koffi.load('libc.so.6')
@@ -16,6 +18,8 @@ export function bindAttributes(koffi: typeof Koffi): Attributes {
   const buffer = Buffer.alloc(65_536)
   return {
     read(path, name) {
+      // Most files have none, and the kernel would clear as much memory as the buffer has.
+      if (Number(getxattr(path, name, null, 0)) <= 0) return NONE
       const length = Number(getxattr(path, name, buffer, buffer.length))
       return Buffer.from(buffer.subarray(0, Math.max(length, 0)))
     },
