@@ -77,7 +77,7 @@ export function buildRuntime(project) {
   }
 }
 
-/** Returns the text of each file by its path, which is the same as below src/. */
+/** Returns the text of each file by its path, which is the same as below src/, so that a traceback leads to the source. */
 function runtimeFiles(sources) {
   const read = (path) => {
     const text = readFileSync(join(sources, path), 'utf8')

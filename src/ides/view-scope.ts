@@ -1,4 +1,5 @@
 // Decides what a user's page may load from its sandbox. The page may be hostile, so it gets the parts of a report and no data.
+// The session follows no link to a part, because a colleague could link any file.
 
 /** The path below which a session serves the parts of pages: `<PARTS_PATH>/<depth><path>`. `findPart` explains the depth. */
 export const PARTS_PATH = '/.atelier/parts'

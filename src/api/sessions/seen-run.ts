@@ -2,7 +2,10 @@ import { z } from 'zod'
 import { AtelierError } from '../../errors.ts'
 import type { Precondition } from '../../sessions/sessions.ts'
 
-/** The query with which a client names the run of a session that it has seen. Nodes of release 0.5.0 ignore it. */
+/**
+ * The query with which a client names the run of a session that it has seen. Nodes of release 0.5.0 ignore it, but they
+ * would refuse an unknown field of a body.
+ */
 export const seenRunQuery = {
   run: z
     .string()

@@ -65,7 +65,10 @@ export class Secrets {
     )
   }
 
-  /** Returns the variables that carry the secrets of a new run, and the names of its files. Throws BAD_REQUEST if one is missing. */
+  /**
+   * Returns the variables that carry the secrets of a new run, and the names of its files. Throws BAD_REQUEST if one is missing.
+   * Unlike credentials, secrets travel with the submission, so that a run needs neither curl nor a way back to a node.
+   */
   async ofRun(
     user: string,
     own: Variables,

@@ -27,6 +27,7 @@ export class Outbox {
     const { store, live, deliver } = this.#deps
     const { public_url: site } = live.config.routing
     const { reader = null, job = null } = document ?? {}
+    // Several nodes may notice the same event. They compute the same id, so the queue accepts the mail once.
     const id = createHash('sha256')
       .update(JSON.stringify([user, kind, occasion, reader?.toLowerCase()]))
       .digest('hex')

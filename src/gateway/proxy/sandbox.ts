@@ -1,4 +1,5 @@
-// Everything that an IDE sends is sandboxed, except its own pages. ARCHITECTURE.md explains how a sandboxed page gets its parts.
+// Everything that an IDE sends is sandboxed, except its own pages. A sandboxed page sends no cookie, so the node redirects it
+// to `/s/<id>/.view/<pass>/…`, where its relative links carry the pass. The page can read its pass, so `ides/view-scope` limits it.
 import type { IncomingHttpHeaders } from 'node:http'
 import { IDE_SANDBOX } from '../../auth/sandbox-policy.ts'
 import type { IdePages } from '../../ides/ide.ts'

@@ -1,5 +1,6 @@
 // A job writes its warnings to its output (scripts/messages.sh), because that reaches the node from every back end. The user's
-// program can write such lines too, so warnings are only for display.
+// program can write such lines too, so warnings are only for display. A record in the home would fail on a full disk, and need
+// a file server for each job.
 
 const MARK = 'atelier: Warning: '
 const MAX_WARNINGS = 10

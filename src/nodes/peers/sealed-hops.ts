@@ -83,7 +83,8 @@ export class SealedHops {
 
   /**
    * Returns the information from the forwarding node; undefined for a browser's own request. Throws
-   * HOP_REFUSED if the seal is invalid, for another node, or older than a minute.
+   * HOP_REFUSED if the seal is invalid, for another node, or older than a minute. Treating such a
+   * request as a browser's would let two nodes forward it in circles.
    */
   open(request: IncomingMessage): Hop | undefined {
     const header = request.headers[HOP_HEADER]

@@ -17,7 +17,10 @@ interface ReplacementDeps {
   readonly aclOf: (found: fs.Stats) => Acl
 }
 
-/** Replaces entries with copies that belong to the keeper. Only an owner of the team can ask for that. */
+/**
+ * Replaces entries with copies that belong to the keeper. Only an owner of the team can ask for that, because a program may
+ * still write to the original.
+ */
 export class Replacements {
   readonly #deps: ReplacementDeps
   readonly #writtenPaths: ReadonlySet<string>
