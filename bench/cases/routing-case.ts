@@ -51,10 +51,11 @@ async function byHttp({
   for (const count of COUNTS) running.push(await startAtelier(workplace, upstreams, count))
   const costs = COUNTS.map((): number[] => [])
   for (const contender of running) await cost(contender, effort.warmUpSeconds)
-  for (let round = 1; round <= effort.rounds; round++) {
+  // Short rounds, because V8 discards the optimized code of a process that waits for about 8 s.
+  for (let round = 1; round <= effort.shortRounds; round++) {
     for (const [index, contender] of running.entries()) {
       say(`by HTTP, round ${round}, ${COUNTS[index]} sessions`)
-      costs[index]?.push(await cost(contender, effort.seconds))
+      costs[index]?.push(await cost(contender, 1))
     }
   }
   for (const { program } of running) program?.stop()
