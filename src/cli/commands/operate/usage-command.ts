@@ -23,7 +23,7 @@ export function usageCommand(context: CliContext): Command {
   return describe(withJson(withUser(withConfig(new Command('usage')))), {
     summary: 'show the usage by user, group or month',
     description:
-      "Shows the hours of sessions and jobs, their measured processor time and memory, their requested GPUs, and the measured use of the nodes' GPUs. Months begin and end in UTC. A user counts fully in each of the groups that the user has now. The command is for administrators, and for roles with the right usage.",
+      "Shows the hours of sessions and jobs, their measured processor time and memory, their requested GPUs, and the measured use of the nodes' GPUs. Months begin and end in UTC. A run counts fully in each group that its user had when it began. The command is for administrators, and for roles with the right usage.",
     examples: [
       ['atelier usage', 'each user in this month'],
       [
