@@ -53,6 +53,22 @@ t.test('a copy gets the contents, permissions and times of its original', async 
   for (const name of ['a/b', 'copy/b']) chmodSync(home.at(name), 0o700)
 })
 
+t.test('a copy is the same as that of cp -a', async (t) => {
+  const home = new TestHome(t, { 'a/b/run.sh': 'x', 'a/link': '-> none', 'a/empty/': '' })
+  const shell = (line: string) => execFileSync('sh', ['-ec', line], { cwd: home.path }).toString()
+  shell(`cd a; : >nothing; chmod 751 b/run.sh; chmod 600 nothing; ln b/run.sh twice
+    for size in 4096 131072 131073; do head -c $size /dev/urandom >$size; done
+    find . -exec touch -h -d @1000.5 {} +; cp -a . ../plain`)
+  const copy = await copyOf(home, 'a')
+  renameSync(home.at('draft'), home.at('copy'))
+  await copy.finish()
+  const describe = (folder: string) =>
+    shell(
+      `cd ${folder}; { find . -printf '%p %y %m %g %n %T@ %l\\n'; find . -type f -exec cksum {} +; } | sort`,
+    )
+  t.equal(describe('copy'), describe('plain'))
+})
+
 t.test('a copy keeps holes, and hard links within the folder', async (t) => {
   const home = new TestHome(t, { 'a/sparse': 'x' })
   truncateSync(home.at('a/sparse'), 3_000_000)

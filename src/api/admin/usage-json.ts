@@ -30,7 +30,9 @@ export const usageResponse = z
           ...figures,
         }),
       )
-      .describe('Sorted by name. A run counts fully in each group that its user had when it began.'),
+      .describe(
+        'Sorted by name. A run counts fully in each group that its user had when it began.',
+      ),
     total: z.object(figures).describe('Counts each user once.'),
   })
   .meta({ id: 'UsageReport', description: 'The usage in some months, by user, group or month.' })

@@ -39,7 +39,9 @@ t.test('frames return the bytes of each stream, however the body is split', asyn
     fc.integer({ min: 1, max: 300 }),
     async (start, chunkSize) => {
       const written: Written = [...start, ['stdout', Buffer.from('end\n')]]
-      const pieces = (await decode(await bodyOf(written), chunkSize)).flatMap((frame) => frame.pieces)
+      const pieces = (await decode(await bodyOf(written), chunkSize)).flatMap(
+        (frame) => frame.pieces,
+      )
       for (const stream of ['stdout', 'stderr']) {
         assert.deepEqual(
           Buffer.concat(pieces.filter(({ type }) => type === stream).map((piece) => piece.bytes)),

@@ -41,7 +41,8 @@ t.test('people select, move and copy files', async (t) => {
   await t.test('on a phone, a folder cannot go into itself, and a file is copied', async (t) => {
     await page.getByRole('button', { name: 'Actions for archive' }).click()
     await page.getByRole('menuitem', { name: 'Move…' }).click()
-    await dialog.getByRole('option', { name: 'archive' }).click()
+    await dialog.getByRole('combobox').fill(join(folder, 'archive'))
+    await page.keyboard.press('Enter')
     await dialog.getByText('No folders here').waitFor()
     await dialog.getByRole('button', { name: 'Move here' }).click()
     await dialog.getByText('cannot go into itself').waitFor()
