@@ -1,3 +1,5 @@
+import { tryOr } from '../../system/fallbacks.ts'
+
 /** The current names of the time zones that Chromium lists under an earlier one. */
 const RENAMED = new Map([
   ['Africa/Asmera', 'Africa/Asmara'],
@@ -18,6 +20,20 @@ const EARLIER = new Map([...RENAMED].map(([earlier, current]) => [current, earli
 export function listTimeZones(first: readonly string[]): string[] {
   const all = Intl.supportedValuesOf('timeZone').map((zone) => RENAMED.get(zone) ?? zone)
   return [...new Set([...first, 'UTC', ...all.toSorted()])]
+}
+
+/** Returns the time zone that a text names: by its name, its city, or a part of only one name. */
+export function findTimeZone(text: string): string | undefined {
+  const all = listTimeZones([])
+  const only = (zones: readonly string[]) => (zones.length === 1 ? zones[0] : undefined)
+  const named = all.filter((zone) => `/${toWords(zone)}`.endsWith(`/${toWords(text)}`))
+  // Schedules may have names that browsers know but do not list, such as US/Eastern.
+  if (named.length !== 1 && isKnown(text.trim())) return text.trim()
+  return only(named) ?? only(all.filter((zone) => matchesTimeZone(zone, text)))
+}
+
+function isKnown(timeZone: string): boolean {
+  return tryOr(() => Boolean(new Intl.DateTimeFormat('en', { timeZone })), false)
 }
 
 /** True if the current or the earlier name of a time zone contains the text, such as "new york" or "São Paulo". */

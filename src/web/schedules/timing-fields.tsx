@@ -1,4 +1,4 @@
-import { NativeSelect, Select, Stack, Text, TextInput } from '@mantine/core'
+import { Autocomplete, NativeSelect, Stack, Text, TextInput } from '@mantine/core'
 import { useMemo, type ReactNode } from 'react'
 import { formatMoment } from '../format/format-moment.ts'
 import { useNow } from '../live/use-now.ts'
@@ -7,7 +7,7 @@ import { Hint } from '../shell/texts.ts'
 import { toCron, PRESETS, type CronChoice, type CronPreset } from './cron-choice.ts'
 import { ownTimeZone, readCron } from './cron-reading.ts'
 import styles from './schedules.module.css'
-import { listTimeZones, matchesTimeZone } from './time-zones.ts'
+import { findTimeZone, listTimeZones, matchesTimeZone } from './time-zones.ts'
 import type { TimingDraft } from './timing-draft.ts'
 import { useSchedules } from './use-schedules.ts'
 
@@ -53,7 +53,8 @@ export function TimingFields({ own, ...props }: TimingProps & { own?: string }):
 
 /** The fields for the times of a schedule, with a preview of the next runs. */
 function TimeFields({ timing, onChange, problems }: TimingProps): ReactNode {
-  const { choice, timeZone } = timing
+  const { choice } = timing
+  const timeZone = findTimeZone(timing.timeZone)
   const choose = (changes: Partial<CronChoice>): void =>
     onChange({ choice: { ...choice, ...changes } })
   return (
@@ -114,22 +115,26 @@ function TimeFields({ timing, onChange, problems }: TimingProps): ReactNode {
             onChange={(event) => choose({ time: event.currentTarget.value })}
           />
         )}
-        <Select
+        <Autocomplete
           label="Time zone"
-          data={listTimeZones([timeZone, ownTimeZone()])}
+          data={listTimeZones([ownTimeZone()])}
           filter={({ options, search }) =>
-            options.filter((option) => 'value' in option && matchesTimeZone(option.value, search))
+            // A complete name would hide all others.
+            search === timeZone
+              ? options
+              : options.filter(
+                  (option) => 'value' in option && matchesTimeZone(option.value, search),
+                )
           }
-          value={timeZone}
+          value={timing.timeZone}
           error={problems.timeZone}
-          onChange={(zone) => onChange({ timeZone: zone ?? timeZone })}
-          searchable
-          allowDeselect={false}
-          nothingFoundMessage="No matching time zone"
+          spellCheck={false}
+          onFocus={({ currentTarget }) => currentTarget.select()}
+          onChange={(text) => onChange({ timeZone: text })}
           maxDropdownHeight={240}
         />
       </div>
-      <Reading cron={toCron(choice)} timeZone={timeZone} />
+      <Reading choice={choice} timeZone={timeZone} />
     </>
   )
 }
@@ -161,12 +166,22 @@ function RuleFields({ timing: { follows, missed, overlap }, onChange }: TimingPr
   )
 }
 
-function Reading({ cron, timeZone }: { cron: string; timeZone: string }): ReactNode {
+function Reading({
+  choice,
+  timeZone,
+}: {
+  choice: CronChoice
+  timeZone: string | undefined
+}): ReactNode {
   const now = useNow(30_000)
-  const { words, next, problem } = useMemo(
-    () => readCron(cron, timeZone, now),
-    [cron, timeZone, now],
-  )
+  const { words, next, problem } = useMemo(() => {
+    const refused = (text: string) => ({ words: null, next: [], problem: text })
+    const cron = toCron(choice)
+    if (timeZone === undefined)
+      return refused('Choose a time zone from the list, such as Asia/Tokyo.')
+    if (cron === '' && choice.preset !== 'custom') return refused('Enter a complete time in “At”.')
+    return readCron(cron, timeZone, now)
+  }, [choice, timeZone, now])
   return (
     <div className={styles['reading']} role="status" aria-label="Next runs">
       {problem !== null && (
@@ -178,6 +193,7 @@ function Reading({ cron, timeZone }: { cron: string; timeZone: string }): ReactN
         <>
           <Text size="sm" fw={600}>
             {words}
+            {timeZone !== ownTimeZone() && `, in ${timeZone}`}
           </Text>
           <Hint>{timeZone === ownTimeZone() ? 'Next runs' : 'Next runs in your time zone'}</Hint>
           <ol className={styles['next']}>

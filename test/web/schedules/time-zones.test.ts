@@ -1,6 +1,10 @@
 import t from 'tap'
 import { timingProblem } from '../../../src/jobs/schedules/ticks.ts'
-import { listTimeZones, matchesTimeZone } from '../../../src/web/schedules/time-zones.ts'
+import {
+  findTimeZone,
+  listTimeZones,
+  matchesTimeZone,
+} from '../../../src/web/schedules/time-zones.ts'
 
 const zones = listTimeZones(['Europe/Berlin'])
 
@@ -17,6 +21,31 @@ t.test('a time zone is found by the name of its city, also by an earlier one', a
       [zone],
     )
   }
+})
+
+t.test('a typed time zone counts only if it means one', async (t) => {
+  const typed = [
+    'asia/tokyo',
+    ' Lima',
+    'new york',
+    'Calcutta',
+    'US/Eastern',
+    'utc',
+    'Europe',
+    'Mars',
+    '',
+  ]
+  t.strictSame(typed.map(findTimeZone), [
+    'Asia/Tokyo',
+    'America/Lima',
+    'America/New_York',
+    'Asia/Kolkata',
+    'US/Eastern',
+    'UTC',
+    undefined,
+    undefined,
+    undefined,
+  ])
 })
 
 t.test('the server accepts the current names of renamed time zones', async (t) => {
