@@ -61,7 +61,8 @@ export function readName(text: string, { isDeep = false } = {}): Bytes {
   const parts = isDeep ? name.split('/') : [name]
   for (const part of parts) {
     if (part === '' || part === '.' || part === '..' || /[/\0]/.test(part)) {
-      throw new AtelierError('BAD_REQUEST', `“${text}” is not a valid name. Use one without /.`)
+      const advice = part.includes('/') ? 'Use one without /.' : 'It cannot be empty, “.” or “..”.'
+      throw new AtelierError('BAD_REQUEST', `“${text}” is not a valid name. ${advice}`)
     }
     if (part.length > NAME_BYTES) {
       throw new AtelierError('BAD_REQUEST', 'The name is too long. Use at most 255 bytes.')

@@ -44,6 +44,8 @@ export function FileBrowser({
   const isGone = error instanceof ApiError && error.status >= 400 && error.status < 500
   if (isGone && !place.isChosen && place.path !== null) setPlace({ path: null, isChosen: true })
   const { entries, hidden } = shownEntries(data?.entries ?? [], { wanted, all, text })
+  const home = useFolder(text.startsWith('~') ? null : place.path).data?.path
+  const typedPath = parseTypedPath(text, home)
   const current = Math.min(active, entries.length - 1)
 
   const go = (path: string | null): void => {
@@ -74,7 +76,7 @@ export function FileBrowser({
         setActive(Math.max(current - PAGE, 0))
         break
       case 'Enter':
-        if (text.startsWith('/')) go(text)
+        if (typedPath !== undefined) go(typedPath)
         else if (chosen !== undefined) take(chosen)
         break
       case 'Backspace':
@@ -144,10 +146,19 @@ export function FileBrowser({
               <Loader size="xs" aria-hidden /> Loading the folder…
             </Group>
           )}
-          {data !== undefined && statusOf({ entries, hidden, text, wanted, more: data.more })}
+          {data !== undefined &&
+            (typedPath === undefined
+              ? statusOf({ entries, hidden, text, wanted, more: data.more })
+              : 'Press Enter to open this folder.')}
         </FinePrint>
         {wanted === 'folder' && data !== undefined && (
-          <Button size="compact-md" fz="sm" variant="light" onClick={() => onPick(data.path)}>
+          <Button
+            size="compact-md"
+            fz="sm"
+            variant="light"
+            disabled={text !== ''}
+            onClick={() => onPick(data.path)}
+          >
             {pickLabel}
           </Button>
         )}
@@ -173,6 +184,12 @@ function TeamButtons({ onGo }: { onGo: (path: string) => void }): ReactNode {
       ))}
     </Group>
   )
+}
+
+/** Returns the path that a text means if it begins with / or ~/. */
+function parseTypedPath(text: string, home: string | undefined): string | undefined {
+  if (text.startsWith('/')) return text
+  return /^~(?:\/|$)/.test(text) && home !== undefined ? home + text.slice(1) : undefined
 }
 
 const PAGE = 10

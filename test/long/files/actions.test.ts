@@ -42,6 +42,10 @@ t.test('people select, move and copy files', async (t) => {
     await page.getByRole('button', { name: 'Actions for archive' }).click()
     await page.getByRole('menuitem', { name: 'Move…' }).click()
     await dialog.getByRole('combobox').fill(join(folder, 'archive'))
+    t.ok(
+      await dialog.getByRole('button', { name: 'Move here' }).isDisabled(),
+      'not before it is open',
+    )
     await page.keyboard.press('Enter')
     await dialog.getByText('No folders here').waitFor()
     await dialog.getByRole('button', { name: 'Move here' }).click()

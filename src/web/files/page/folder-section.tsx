@@ -77,7 +77,8 @@ export function FolderSection({
   const onShown = useCallback((next: VisibleRange) => setShown(next), [])
   useShortcuts({
     '/': () => search.current?.focus(),
-    n: () => folder !== undefined && setNaming({ kind: 'folder', folder: folder.path }),
+    n: () =>
+      folder !== undefined && isWritable && setNaming({ kind: 'folder', folder: folder.path }),
   })
 
   const upload = (files: readonly NewFile[]): void => {
