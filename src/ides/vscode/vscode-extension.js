@@ -95,7 +95,8 @@ async function lookAtSession() {
   run ??= startedAt
   gauge.text = memoryUse(session)
   if (isWaiting) return
-  if (willResume || (resumed && startedAt !== run)) return reloadWhenRunning()
+  // This window cannot connect to another run, and only a reload removes the message about the end.
+  if (willResume || (startedAt !== run && !hasEnded(session))) return reloadWhenRunning()
   if (resumed && storage.get(SESSION) !== startedAt) {
     void storage.update(SESSION, startedAt)
     void window.showInformationMessage(resumed)
@@ -111,7 +112,8 @@ async function lookAtSession() {
       [START_AGAIN]: () => ask('POST', `/sessions/${SESSION}/restart`),
       ...(larger && { [larger.label]: () => restartWith(larger.name) }),
     }
-    const start = starts[await window.showErrorMessage(message, ...Object.keys(starts))]
+    const start =
+      starts[await window.showErrorMessage(withoutLinks(message), ...Object.keys(starts))]
     return start && reloadWhenRunning(start)
   }
   void showKill(session)
@@ -119,8 +121,8 @@ async function lookAtSession() {
   if (warning === undefined || isTold(warning.message)) return
   const actions = actionsOf(warning, look)
   const text = `${warning.message} ${warning.detail ?? ''}`.trim()
-  const chosen = await window.showWarningMessage(text, ...Object.keys(actions))
-  await actions[chosen]?.().catch((error) => window.showErrorMessage(error.message))
+  const chosen = await window.showWarningMessage(withoutLinks(text), ...Object.keys(actions))
+  await actions[chosen]?.().catch((error) => window.showErrorMessage(withoutLinks(error.message)))
 }
 
 /** VS Code reconnects when the user has signed in. */
@@ -156,13 +158,15 @@ async function reloadWhenRunning(start) {
       title: 'The session is starting again',
     }
     await window.withProgress(options, (progress) =>
-      untilRunning((message) => progress.report({ message })),
+      untilRunning((message) => progress.report({ message: withoutLinks(message) })),
     )
     // A browser without storage for drafts must still get its session back.
     await storeDrafts().catch(() => undefined)
     await commands.executeCommand('workbench.action.reloadWindow')
   } catch (error) {
-    void window.showErrorMessage(`The session could not be started again. ${error.message}`)
+    void window.showErrorMessage(
+      withoutLinks(`The session could not be started again. ${error.message}`),
+    )
   } finally {
     isWaiting = false
   }
@@ -175,7 +179,7 @@ async function showNotices() {
     // An extension can remove only a notification of progress. A text in `cancellable` is the label of its button.
     const options = {
       location: ProgressLocation.Notification,
-      title: prefix + text,
+      title: withoutLinks(prefix + text),
       cancellable: 'Close',
     }
     void window.withProgress(options, (progress, closing) => {
@@ -186,6 +190,11 @@ async function showNotices() {
     })
     return resolve
   })
+}
+
+/** Keeps other people's text from becoming a link. In a notification, `[label](command:…)` would run that command. */
+function withoutLinks(text) {
+  return text.replaceAll('](', '] (')
 }
 
 function isTold(what) {

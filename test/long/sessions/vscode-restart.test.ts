@@ -41,15 +41,16 @@ t.test('text that is typed in VS Code after a stop survives "Start again"', asyn
   const browser = await openBrowser(t)
   const { page, screenshot } = browser
   await browser.signIn(user)
-  const notice = { text: 'Maintenance on Friday', severity: 'warning' }
+  const notice = { text: 'Maintenance on Friday [now](command:atelier.home)', severity: 'warning' }
   const published = await user.request<{ id: string }>('POST', '/api/v1/notices', notice)
   await page.goto(atelier.address + session.url)
   const tab = (name: string) => page.locator('.tabs-container .tab', { hasText: name })
   const line = (text: string) => page.locator('.view-line:visible', { hasText: text })
   // Atelier's extension runs.
   await page.locator('.statusbar').getByText('Atelier').waitFor()
-  const toast = page.locator('.notification-toast', { hasText: `Warning: ${notice.text}` })
+  const toast = page.locator('.notification-toast', { hasText: 'Warning: Maintenance on Friday' })
   await toast.getByRole('button', { name: 'Close' }).waitFor()
+  t.equal(await toast.getByRole('link').count(), 0, 'a text cannot offer a command')
   await screenshot(page, 'vscode-notice')
   await user.request('DELETE', `/api/v1/notices/${published.body.id}`)
   await toast.waitFor({ state: 'detached' })
@@ -93,4 +94,12 @@ t.test('text that is typed in VS Code after a stop survives "Start again"', asyn
   await tab('shared_late').waitFor()
   await screenshot(page, 'vscode-restarted')
   t.equal(await readFile(join(folder, 'shared.txt'), 'utf8'), 'from a job')
+
+  await user.request('POST', `/api/v1/sessions/${session.id}/stop`)
+  await start.waitFor()
+  await user.request('POST', `/api/v1/sessions/${session.id}/restart`)
+  // A start from elsewhere also ends the offer.
+  await page.waitForEvent('load')
+  await tab('scratch_late').waitFor()
+  t.equal(await start.count(), 0)
 })
