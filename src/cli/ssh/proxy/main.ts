@@ -39,7 +39,8 @@ run().then(
       output.write(refusal(error.message))
       return void input.resume()
     }
-    messages.print(error.message)
+    // After ssh has ended, `atelier ssh` revokes the token with which the last data is sent.
+    if (!input.readableEnded) messages.print(error.message)
     process.exit(1)
   },
 )
