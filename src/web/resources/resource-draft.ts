@@ -202,7 +202,10 @@ function memoryHint({ defaults = {}, maxMemoryMib }: MaxResources, draft: Resour
   const cpus = numberOf(draft.cpus) || (defaults.cpus ?? 1)
   const standard = defaults.memoryMibPerCpu ? defaults.memoryMibPerCpu * cpus : defaults.memoryMib
   const gib = (mib: number) => Number((mib / 1024).toFixed(mib < 1024 ? 2 : 1))
-  return amountHint(standard && gib(standard), maxMemoryMib && gib(maxMemoryMib))
+  return amountHint(
+    standard && gib(standard),
+    maxMemoryMib && Math.floor((100 * maxMemoryMib) / 1024) / 100,
+  )
 }
 
 /** Returns the images that have the IDE, with their titles. */
