@@ -142,24 +142,9 @@ async function largerProfile({ outOfMemory, limits, cluster, options }) {
   }
 }
 
-async function stopRun({ run, version }) {
-  const path = `/sessions/${SESSION}`
-  await ask('POST', `${path}/stop${run ? `?run=${run}` : ''}`).catch((error) => {
-    if (error.code !== 'NOT_FOUND') throw error
-    // A node of release 0.5.0 has only this request. Without the version, it would remove a session that has just ended.
-    return ask('DELETE', path, undefined, { 'if-match': `"${version}"` })
-  })
-}
-
-/** Starts the session with another profile. Stops it first if it runs. */
-async function restartWith(profile) {
-  const path = `/sessions/${SESSION}`
-  const isOver = ({ state }) => state === 'Stopped' || state === 'Failed'
-  const session = await ask('GET', path)
-  if (!isOver(session)) await stopRun(session)
-  while (!isOver(await ask('GET', path)))
-    await new Promise((resolve) => setTimeout(resolve, START_LOOK_MS))
-  await ask('POST', `${path}/restart`, { profile })
+/** Starts the session with another profile. The server stops it first if it runs. */
+function restartWith(profile) {
+  return ask('POST', `/sessions/${SESSION}/restart`, { profile, stop: true })
 }
 
 function memoryText(bytes) {

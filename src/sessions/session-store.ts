@@ -17,6 +17,8 @@ export type SessionChanges = Partial<
     | 'clusterJobId'
     | 'location'
     | 'keepUntil'
+    | 'profile'
+    | 'options'
     | 'stopReason'
     | 'stopCode'
     | 'sharedApps'

@@ -38,8 +38,8 @@ export type ReasonCode =
   | 'exposed'
   | 'memory-limit'
 
-/** What stops a session, if its owner does not. The codes are stored, so never change one. */
-export type StopCode = 'limit' | 'administrator' | 'maintenance' | 'server-failure'
+/** What stops a session, unless its owner simply does. The codes are stored, so never change one. */
+export type StopCode = 'limit' | 'administrator' | 'maintenance' | 'server-failure' | 'profile'
 
 /** Why a session did not become ready. */
 export interface StartFailure {

@@ -15,7 +15,7 @@ import type { ResourceRequest } from '../placement/chosen-resources.ts'
 import { grantRun, type RunGrantDeps } from './run-grant.ts'
 import type { SessionCache } from './session-cache.ts'
 import { stoppedBy, type Stopper, stoppedWhileLost } from './lost-sentences.ts'
-import { stopToResume, willResume } from './maintenance-stops.ts'
+import { RESUMING, stopToResume, willResume } from './maintenance-stops.ts'
 import { ATTEMPTS, OnceStarted, SessionRows } from './session-rows.ts'
 import { newSessionId } from './session-id.ts'
 import type { Placement } from '../placement/placement.ts'
@@ -345,6 +345,43 @@ export class Sessions {
       await this.#rows.readAgain(id)
     }
     throw new AtelierError('VERSION_CONFLICT')
+  }
+
+  /**
+   * Starts a session again with other resources. One that has not ended stops first, and a node starts it later. It keeps
+   * running if that start would be refused now. Throws like `restartSession`, and STATE_CHANGED if it already waits for a start.
+   */
+  async changeResources(
+    user: string,
+    id: string,
+    resources: ResourceRequest,
+    precondition?: Precondition,
+    origin?: Origin,
+  ): Promise<Session> {
+    const session = await this.readSession(user, id)
+    if (isFinal(session.state))
+      return this.restartSession(user, id, precondition, origin, resources)
+    const app = session.app && chooseAppAgain(this.#deps.apps(), session.app)
+    const grant = await grantRun(this.#deps, user, { ...session, ...resources }, app)
+    // Its own GPUs become free.
+    const gpus = Math.max(0, (grant.options?.gpus ?? 0) - (session.options?.gpus ?? 0))
+    const work = { ...grant, options: { ...grant.options, gpus } }
+    await this.#deps.placement.place({ user, seed: id, work }, async () => undefined)
+    const changes = (current: Session): SessionChanges => {
+      requireThat(current, precondition)
+      if (willResume(current) || current.epoch !== session.epoch)
+        throw new AtelierError('STATE_CHANGED', 'This session is already starting again.')
+      return {
+        ...stopToResume(RESUMING.profile, 'profile'),
+        ...(current.desired === 'killed' && { desired: 'killed' }),
+        ...(canRestart(current) && { state: 'Stopped', location: null }),
+        profile: resources.profile,
+        options: resources.options ?? null,
+      }
+    }
+    const stopping = await this.#change(user, id, changes, origin)
+    this.#deps.reconcile(id)
+    return stopping
   }
 
   async #change(

@@ -1,6 +1,7 @@
 import t from 'tap'
 import type { Stopper } from '../../src/sessions/lost-sentences.ts'
 import { PostgresSessionStore } from '../../src/database/stores/sessions/session-store.ts'
+import { willResume } from '../../src/sessions/maintenance-stops.ts'
 import { nextStep } from '../../src/sessions/next-step.ts'
 import type { Session } from '../../src/sessions/session.ts'
 import type { SessionChanges } from '../../src/sessions/session-store.ts'
@@ -33,6 +34,25 @@ async function lost(user: string, changes: SessionChanges = {}): Promise<Session
 }
 
 t.afterEach(async () => void (await db.query('delete from atelier.nodes')))
+
+t.test(
+  'a change of profile stops a session only if it could start again, and only once',
+  async (t) => {
+    const { sessions, sessionCache } = sessionsOn(store, { members: [a] })
+    const { session } = await sessions.startSession('pia', wanted)
+    const large = { profile: 'large' }
+    const drained = sessionsOn(store, { members: [{ ...a, meta: { ...a.meta, draining: true } }] })
+    await t.rejects(drained.sessions.changeResources('pia', session.id, large), { code: 'NO_NODE' })
+    t.strictSame(await store.some([session.id]), [session], 'it keeps running')
+    const stopping = await sessions.changeResources('pia', session.id, large)
+    t.match(stopping, { state: 'Stopping', profile: 'large' })
+    t.ok(willResume(stopping))
+    await t.rejects(sessions.changeResources('pia', session.id, { profile: 'small' }), {
+      code: 'STATE_CHANGED',
+    })
+    t.equal(sessionCache.get(session.id)?.profile, 'large')
+  },
+)
 
 t.test('concurrent starts spread evenly over the nodes', async (t) => {
   const { sessions } = sessionsOn(store, { members: [a, b, c] })

@@ -17,7 +17,10 @@ import {
 } from './session-json.ts'
 
 export interface RestartDeps extends ClusterChoiceDeps {
-  readonly sessions: Pick<Sessions, 'findSession' | 'restartSession' | 'moveSession'>
+  readonly sessions: Pick<
+    Sessions,
+    'changeResources' | 'findSession' | 'restartSession' | 'moveSession'
+  >
   readonly extras: SessionExtras
   readonly profiles: Pick<Profiles, 'list'>
 }
@@ -40,6 +43,12 @@ const restartSession = {
   body: z
     .strictObject({
       profile: z.string().min(1).max(100).optional().describe('Another resource profile.'),
+      stop: z
+        .boolean()
+        .optional()
+        .describe(
+          'With `profile`: stop the session if it has not ended. It then starts again automatically.',
+        ),
     })
     .optional(),
   errors: [
@@ -62,7 +71,7 @@ const restartSession = {
   responses: {
     202: {
       description:
-        'The session, in state Starting. A lost session starts on another server if one is available.',
+        'The session, in state Starting, or with `willResume` after `stop`. A lost session starts on another server if one is available.',
       headers: { ETag: 'The version of the session, in quotes.' },
       body: sessionResponse,
     },
@@ -93,10 +102,13 @@ export function restartRoutes(api: Api, deps: RestartDeps): void {
         ? undefined
         : withProfile({ profile, options: before }, change.profile, await deps.profiles.list(user))
     const options = resources === undefined ? before : (resources.options ?? null)
-    if (isFinal(state) && (cluster !== null || options !== null)) {
+    const stops = change?.stop === true && resources !== undefined
+    if ((stops || isFinal(state)) && (cluster !== null || options !== null)) {
       await checkChoice(user, 'sessions', { cluster, options }, deps)
     }
-    const session = await sessions.restartSession(user, params.id, only, origin, resources)
+    const session = await (stops
+      ? sessions.changeResources(user, params.id, resources, only, origin)
+      : sessions.restartSession(user, params.id, only, origin, resources))
     const body = sessionJson(session, extras)
     return { status: 202, headers: { ETag: etagOf(session) }, body }
   })

@@ -27,6 +27,7 @@ const sessionBody = z.looseObject({
   url: z.string(),
   state: z.string(),
   reason: z.string().nullable(),
+  willResume: z.boolean().optional(),
   python: z.string().nullish(),
   r: z.string().nullish(),
   profile: z.string().nullish(),
@@ -115,23 +116,22 @@ export class OwnSessions extends ApiCalls {
     return sessionBody.parse(await this.client.request('POST', path))
   }
 
-  /** Starts a session again with another profile. A running session stops first, but only if the user may have the profile. */
+  /** Starts a session again with another profile. A running session stops first, but only if it could start again. */
   async restartWith(
-    session: OwnSession,
+    { id, run }: OwnSession,
     profile: string,
     signal: AbortSignal,
   ): Promise<OwnSession> {
-    const offered = namesBody.parse(await this.client.request('GET', '/api/v1/profiles')).items
-    if (!offered.some(({ name }) => name === profile)) {
-      const names = offered.map(({ name }) => name).join(', ') || 'none'
-      const message = `You have no resource profile ${profile}. Available: ${names}.`
-      throw new CommandFailure('PROFILE_UNKNOWN', message)
-    }
-    const path = withSeen(`/api/v1/sessions/${session.id}/restart`, { run: session.run })
-    const hasEnded = ({ state }: OwnSession) => state === 'Stopped' || state === 'Failed'
-    if (!hasEnded(session))
-      await this.until(await this.stop(session, { force: false }), hasEnded, signal)
-    return sessionBody.parse(await this.client.request('POST', path, { profile }))
+    const path = withSeen(`/api/v1/sessions/${id}/restart`, { run })
+    const changed = sessionBody.parse(
+      await this.client.request('POST', path, { profile, stop: true }),
+    )
+    const started = await this.until(changed, ({ willResume }) => willResume !== true, signal)
+    if (started.run !== run) return started
+    throw new CommandFailure(
+      'SESSION_ENDED',
+      started.reason ?? 'The session has not started again.',
+    )
   }
 
   /** Returns the names of the site's apps. */

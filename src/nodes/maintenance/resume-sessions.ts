@@ -2,6 +2,7 @@ import { asAtelierError, AtelierError, type ErrorCode } from '../../errors.ts'
 import type { OwnerAccess } from '../../jobs/schedules/run-schedules.ts'
 import type { TakeBackGate } from '../../jobs/take-back/take-back-jobs.ts'
 import type { Log } from '../../log.ts'
+import { RESUMING } from '../../sessions/maintenance-stops.ts'
 import type { SessionCache } from '../../sessions/session-cache.ts'
 import type { SessionStore } from '../../sessions/session-store.ts'
 import type { Session } from '../../sessions/session.ts'
@@ -37,7 +38,7 @@ interface ResumeSessionsDeps {
   readonly log: Log
 }
 
-/** Starts the sessions again that a maintenance or the failure of a server has stopped. All nodes do it, and only one succeeds with each session. */
+/** Starts the sessions again that a maintenance, the failure of a server or a change of profile has stopped. All nodes do it, and only one succeeds with each session. */
 export class ResumeSessions implements Task {
   readonly name = 'resume-sessions'
   readonly period = 1000
@@ -93,7 +94,7 @@ export class ResumeSessions implements Task {
     const isAway = isClosed || nodes.now() - backAt < SETTLE_MS
     if (PASSING.includes(error.code)) return
     const waits = isAway && error.code !== 'ACCOUNT_REFUSED'
-    const why = stopCode === 'maintenance' ? 'for maintenance' : 'because its server failed'
+    const why = RESUMING[stopCode as keyof typeof RESUMING]
     const changes = waits
       ? { reason: `${stopReason} It cannot start yet: ${error.message}` }
       : { reason: `Stopped ${why}, and could not start again: ${error.message}`, stopReason: null }

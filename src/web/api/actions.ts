@@ -1,7 +1,6 @@
 import { useMutation, type UseMutationResult } from '@tanstack/react-query'
 import { useLocation } from 'wouter'
 import type { StartJson } from '../../api/sessions/session-json.ts'
-import { isFinal } from '../../placement/session-state.ts'
 import {
   requestRemoval,
   requestStop,
@@ -15,8 +14,6 @@ import type { Api } from './api.ts'
 import { useServices } from './services.tsx'
 import type { SessionView } from './session-view.ts'
 import { usePostOnce } from './use-read.ts'
-
-const STOP_POLL_MS = 1000
 
 /**
  * Creates a session and opens its start page. The caller reports a failure. `pathIn` returns the first page below the
@@ -62,17 +59,11 @@ export function useRestartSession(): UseMutationResult<SessionView, Error, Sessi
 
 /** Starts a session again with another resource profile. Stops it first if it runs. */
 export function useChangeProfile(): SessionChange<{ profile: string }> {
-  return useSessionChange('started with this profile', async (api, path, { session, profile }) => {
-    let { state } = isFinal(session.state)
-      ? session
-      : await stopSession(api, session, { force: false })
-    while (!isFinal(state)) {
-      await new Promise((resolve) => setTimeout(resolve, STOP_POLL_MS))
-      state = (await api.request<SessionView>('GET', path)).state
-    }
-    const restart = withSeen(`${path}/restart`, { run: session.run })
-    return api.request('POST', restart, { body: { profile } })
-  })
+  return useSessionChange('started with this profile', (api, path, { session, profile }) =>
+    api.request('POST', withSeen(`${path}/restart`, { run: session.run }), {
+      body: { profile, stop: true },
+    }),
+  )
 }
 
 /** Moves a session to another server before a maintenance. The caller reports a failure. */

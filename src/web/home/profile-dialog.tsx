@@ -60,8 +60,7 @@ export function ProfileDialog({
       {!isFinal(seen.state) && (
         <Text>
           The session stops first. Running code ends, and{' '}
-          {savesWorkspace(session) ? 'R saves its variables' : 'variables are lost'}. Keep this page
-          open until the session starts again.
+          {savesWorkspace(session) ? 'R saves its variables' : 'variables are lost'}.
         </Text>
       )}
     </QuestionDialog>

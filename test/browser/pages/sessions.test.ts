@@ -34,8 +34,13 @@ t.test('a user changes the profile of a running session', async (t) => {
   await screenshot(page, 'home-profile')
   await dialog.getByRole('button', { name: 'Start again' }).click()
   await until(async () => (await user.session(id)).profile === 'huge')
-  await page.getByRole('link', { name: 'Open Grown' }).waitFor()
   t.strictSame(errors(), [])
+  await page.goto('about:blank')
+  const restarted = await until(async () => {
+    const session = await user.session(id)
+    return session.state === 'Active' && session
+  })
+  t.match(restarted, { profile: 'huge', resumed: undefined }, 'the server finishes the change')
 })
 
 t.test('a user opens the web app of a session from its menu', async (t) => {

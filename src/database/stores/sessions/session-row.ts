@@ -77,6 +77,8 @@ const COLUMNS = {
   clusterJobId: 'cluster_job_id',
   location: 'location',
   keepUntil: 'keep_until',
+  profile: 'profile',
+  options: 'options',
   stopReason: 'stop_reason',
   stopCode: 'coded_stop_reason',
   sharedApps: 'shared_apps',

@@ -150,7 +150,7 @@ export class PostgresSessionStore extends PostgresStore implements SessionStore 
    * nothing. A stop for maintenance must not count as done: the session would start elsewhere before R has saved.
    */
   async lose(node: string): Promise<readonly Session[]> {
-    const mayRun = `desired = 'running' or ${FOR_MAINTENANCE}`
+    const mayRun = `desired = 'running' or ${FOR_MAINTENANCE} or ${stoppedFor('profile')}`
     const rows = await this.database.query<SessionRow>(
       `update atelier.sessions set version = version + 1, state_at = now(),
          state = case when ${mayRun} then 'Lost' else 'Stopped' end,
