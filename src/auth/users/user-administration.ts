@@ -53,6 +53,8 @@ interface UserAdministrationDeps {
   readonly findAccount: (name: string) => Promise<Pick<Account, 'uid' | 'home'> | undefined>
   /** Returns whether Atelier has created this account. Missing without `accounts.uids`. */
   readonly isAssigned?: ((name: string) => Promise<boolean>) | undefined
+  /** Returns whether users get their account at their first sign-in. */
+  readonly createsAccounts: () => boolean
   /** Returns the user for a name of the provider. By default, the name stays as it is. */
   readonly nameOf?: (sent: string) => Promise<string>
   readonly audit: Audit
@@ -84,11 +86,9 @@ export class UserAdministration {
     by: Administrator,
     seen?: string,
   ): Promise<User> {
-    const { store, users, signIns, findAccount, audit } = this.#deps
+    const { store, users, signIns, audit } = this.#deps
     refuseSelf(name, by, 'lock')
-    if ((await this.#read(name)) === undefined && (await findAccount(name)) === undefined) {
-      throw new AtelierError('USER_NOT_FOUND')
-    }
+    if ((await this.#read(name)) === undefined) await this.#requireNewcomer(name)
     const user = await store.lock(name, by.actor, reason, seen)
     audit.record({ action: 'user.locked', user: name, ...by, details: { reason } })
     users.apply([user])
@@ -194,6 +194,16 @@ export class UserAdministration {
     audit.record({ action: 'user.released', user: name, ...by, details })
     users.apply([user])
     return dataTo
+  }
+
+  /** Throws USER_NOT_FOUND unless a first sign-in can lead to this name. */
+  async #requireNewcomer(name: string): Promise<void> {
+    const { findAccount, createsAccounts, nameOf } = this.#deps
+    if ((await findAccount(name)) !== undefined) return
+    if (!createsAccounts() || isFormerName(name)) throw new AtelierError('USER_NOT_FOUND')
+    const derived = (await nameOf?.(name)) ?? name
+    if (derived === name) return
+    throw new AtelierError('USER_NOT_FOUND', `This user is called ${derived} here.`)
   }
 
   async #read(name: string): Promise<User | undefined> {

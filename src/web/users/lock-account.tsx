@@ -45,6 +45,7 @@ export function LockAccount(): ReactNode {
         <Text>The user cannot sign in until you unlock the name. {LOCK_EFFECTS}</Text>
         <TextInput
           label="User name"
+          description="Spelling and letter case must be exact."
           autoCapitalize="none"
           data-autofocus
           value={name}

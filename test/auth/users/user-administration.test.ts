@@ -11,6 +11,7 @@ const UNBOUND = { uid: null, person: null }
 
 /** Returns a node that has not read these users yet. Only newcomer has an account, and only busy has work. */
 function stage(...stored: User[]) {
+  const site = { createsAccounts: false }
   const rows = new UserRows(stored)
   const users = new KnownUsers({ store: rows, onChange() {}, lockAgain: NO_LOST_LOCK, log: silent })
   const steps: string[] = []
@@ -39,9 +40,11 @@ function stage(...stored: User[]) {
     },
     signIns: { signOutEverywhere: async (name) => void steps.push(`sign out ${name}`) },
     findAccount: async (name) => (name === 'newcomer' ? { uid: 1000, home: '/' } : undefined),
+    createsAccounts: () => site.createsAccounts,
+    nameOf: async (sent) => (sent === '2026' ? 'id-2026' : sent),
     audit: { record: (event) => void events.push(event) },
   })
-  return { administration, users, steps, events }
+  return { administration, site, users, steps, events }
 }
 
 t.test('a lock applies on this node at once, and ends all sign-ins', async (t) => {
@@ -57,6 +60,14 @@ t.test('a lock applies on this node at once, and ends all sign-ins', async (t) =
 
 t.test('an account can be locked before its first sign-in', async (t) => {
   t.ok((await stage().administration.lockUser('newcomer', null, by)).lock)
+})
+
+t.test('a name needs no account for a lock if the first sign-in creates one', async (t) => {
+  const { administration, site } = stage()
+  site.createsAccounts = true
+  t.ok((await administration.lockUser('eve', null, by)).lock)
+  await t.rejects(administration.lockUser('2026', null, by), { message: /is called id-2026 here/ })
+  await t.rejects(administration.lockUser('eve:former-1', null, by), { code: 'USER_NOT_FOUND' })
 })
 
 t.test('an unlock applies on this node at once, and is recorded once', async (t) => {

@@ -53,6 +53,8 @@ export function wireUsers({ live, database, clusterKey }: OpenedNode, deps: User
     signIns,
     findAccount,
     isAssigned,
+    createsAccounts: () =>
+      assigned !== undefined || live.config.launcher.account_program !== undefined,
     nameOf,
     audit,
   })
