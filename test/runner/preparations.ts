@@ -30,7 +30,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   ],
   [/^coreutils\//, 'test/long/coreutils/install.sh'],
   [
-    /^(course\/|setup\/(second-day|three-nodes)\.|systems\/rpm-setup\.)/,
+    /^(course\/|setup\/(browser|second-day|three-nodes)\.|systems\/rpm-setup\.)/,
     'test/fixtures/hosts/debian-root.sh',
     TEST_CACHE,
     'python3 r-base-core',
@@ -52,7 +52,10 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   ],
   [/^(image-families|kubernetes-images)\//, 'test/long/image-families/install.sh'],
   [/^images\//, 'test/long/images/install.sh'],
-  [/^(course|identity\/keycloak)\//, 'test/fixtures/identity/install-keycloak.sh'],
+  [
+    /^(course\/|identity\/keycloak\/|setup\/browser\.)/,
+    'test/fixtures/identity/install-keycloak.sh',
+  ],
   [/^kubernetes-helper\/manual\./, IMAGES, 'atelier', 'sessions'],
   [/^kubernetes\/site\./, IMAGES, 'atelier', 'sessions', LAST_RELEASE.commit],
   [
