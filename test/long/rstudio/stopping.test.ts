@@ -93,6 +93,16 @@ t.test('sessions of RStudio stop and start again', async (t) => {
     t.equal(await rstudio.value('x'), 'slow')
   })
 
+  await t.test('the stop sign disappears after a restart during a command', async (t) => {
+    const stopSign = page.getByRole('button', { name: 'Interrupt R' }).first()
+    await rstudio.enter('Sys.sleep(1000)')
+    await stopSign.waitFor()
+    await stop(session)
+    await startAgain(session)
+    await stopSign.waitFor({ state: 'hidden' })
+    t.equal(await rstudio.value('x'), 'slow')
+  })
+
   await t.test('a waiting R is busy, and an open terminal is not', async (t) => {
     await rstudio.inTerminal('true')
     await rstudio.enter('Sys.sleep(1000)')

@@ -5,6 +5,7 @@ import { homedir } from 'node:os'
 import { History } from '../../versions/history.ts'
 import type { Backend, RSessionStart } from './backend.ts'
 import { chooseInImage, chooseOnHost } from './choose-rstudio.ts'
+import { firstPrompt } from './first-prompt.ts'
 import { respondWithRetry, sendJson } from './forward.ts'
 import { ownSession } from './own-session.ts'
 import { PageParts } from './page-parts.ts'
@@ -96,7 +97,9 @@ export async function runFront(context: FrontContext): Promise<number> {
     ignoredOptions,
   })
   const script = pageScript(settings)
+  const respondWithPrompt = firstPrompt()
   const serve: Backend['respond'] = async (request, response) => {
+    if (await respondWithPrompt(request, response)) return
     if (!(await pageParts.respond(request, response))) await backend.respond(request, response)
   }
   const respond: RequestListener = (request, response) => {
