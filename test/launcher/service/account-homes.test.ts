@@ -7,6 +7,7 @@ import { Ledger } from '../../../src/launcher/service/accounts/ledger.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { checkNewHomes } from '../../fixtures/identity/new-homes.ts'
 import { needs } from '../../fixtures/needs.ts'
+import { until } from '../../fixtures/until.ts'
 
 const HOMES = readFileSync(
   new URL('../../../src/launcher/service/accounts/homes.sh', import.meta.url),
@@ -46,6 +47,23 @@ t.test(
     )
   },
 )
+
+t.test('homes are listed while drafts of others get their names', async (t) => {
+  const homes = t.testdir({ ann: {}, '.old': {}, '-a b': {} })
+  const loop =
+    'mkdir ".new-$_" for 1..300; while (1) { rename ".new-$_", ".new-x$_" for 1..300; rename ".new-x$_", ".new-$_" for 1..300 }'
+  const renaming = execa('perl', ['-e', loop], { cwd: homes, reject: false })
+  try {
+    await until(() => readdirSync(homes).length > 100)
+    for (let count = 0; count < 10; count++) {
+      const owners = await accountTools(homes).homeOwners()
+      t.strictSame([...owners.keys()].toSorted(), ['-a b', '.old', 'ann'])
+    }
+  } finally {
+    renaming.kill()
+    await renaming
+  }
+})
 
 t.test('no home is created while the homes are not mounted', async (t) => {
   const homes = await dataDirectory(t)

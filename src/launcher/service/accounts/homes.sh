@@ -11,8 +11,15 @@ fail() {
 
 [ -d "$homes" ] || fail "The directory $homes does not exist. Create or mount it, or change accounts.homes."
 [ -e "$2" ] || fail "The home directories are not mounted: $2 is missing."
-# Leaves out drafts, because find fails on an entry that is renamed before it has read the owner.
-if [ "$3" = list ]; then exec find "$homes/" -ignore_readdir_race -mindepth 1 -maxdepth 1 ! -name '.new-*' -printf '%U %f\0'; fi
+if [ "$3" = list ]; then
+  cd -- "$homes" && [ -r . ] || fail "Cannot read the directory $homes."
+  # Not with find, which fails on a draft that gets its name meanwhile, even if it is told to skip drafts.
+  for name in * .[!.]*; do
+    case $name in .new-*) continue ;; esac
+    if [ -e "$name" ] || [ -L "$name" ]; then printf '%s\0' "$name"; fi
+  done | xargs -0 -r stat --printf '%u %n\0' --
+  exit
+fi
 
 home=$homes/$4
 uid=$5
