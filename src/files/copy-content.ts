@@ -1,21 +1,22 @@
 import type { Stats } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
+import { pinnedPath } from '../system/files/pinned.ts'
 import { disk } from './disk.ts'
 
 const BLOCK_BYTES = 4096
 const ZEROS = Buffer.alloc(256 * BLOCK_BYTES)
 
-/** Copies the content of a file into an empty one. Holes stay holes, which Node's own copy would fill. */
-export async function copyContent(from: string, to: string, found: Stats): Promise<void> {
+/** Copies the content of an open file into an empty one that is open for writing. Holes stay holes, which Node's own copy would fill. */
+export async function copyContent(from: number, to: number, found: Stats): Promise<void> {
   if (found.blocks * 512 + BLOCK_BYTES > found.size) return disk.copyFile(from, to, found.size)
   return copyBytes(from, to)
 }
 
 /** Like `copyContent`, but never changes the mode or the group of the copy. */
-export async function copyBytes(from: string, to: string): Promise<void> {
-  const source = await open(from)
+export async function copyBytes(from: number, to: number): Promise<void> {
+  const source = await open(pinnedPath(from))
   try {
-    const copy = await open(to, 'r+')
+    const copy = await open(pinnedPath(to), 'r+')
     await copySparse(source, copy).finally(() => copy.close())
   } finally {
     await source.close()

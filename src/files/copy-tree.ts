@@ -1,10 +1,10 @@
-import { constants, type Stats } from 'node:fs'
+import { closeSync, constants, type Stats } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { AtelierError } from '../errors.ts'
 import { PIN, withPinned } from '../system/files/pinned.ts'
 import { copyBytes, copyContent } from './copy-content.ts'
-import { disk, SMALL_BYTES } from './disk.ts'
+import { disk, type Entry, SMALL_BYTES } from './disk.ts'
 import { modeWithoutAcl } from './mode-without-acl.ts'
 import { type Bytes, onDisk, shownText } from './path-text.ts'
 import { about } from './problems.ts'
@@ -42,19 +42,27 @@ export class TreeCopy {
   async write(draft: Bytes, from = this.#deps.from, below: Bytes = ''): Promise<void> {
     const [original, target] = [this.#deps.from + below, this.#deps.target + below]
     if (below === '') this.#draft = draft
-    const copy = async (source: Bytes): Promise<void> => {
-      const found = await disk.stat(source)
+    const copy = async (source: Bytes, descriptor: number): Promise<void> => {
+      const found = await disk.stat(descriptor)
       // A socket has no content, and its program creates it again.
       if (found.isSocket() && below !== '') return
       await this.#requireCopyable(original, found)
-      const hasAcl = !found.isSymbolicLink() && (await this.#dropAcl(source, found))
       this.#originals.set(below, found)
-      if (!found.isDirectory()) {
-        await about(target, 'create', async () => {
-          if (found.isFile()) await this.#linkOrCopy(source, draft, { below, found, hasAcl })
-          else await disk.symlink(await disk.readlink(onDisk(from)), onDisk(draft))
-        })
+      if (found.isSymbolicLink()) {
+        await about(target, 'create', async () =>
+          disk.symlink(await disk.readlink(onDisk(from)), onDisk(draft)),
+        )
         return keepTimes(onDisk(draft), found)
+      }
+      const input = await disk.openToRead(source)
+      try {
+        const hasAcl = await this.#dropAcl(input, found)
+        if (found.isFile())
+          return await about(target, 'create', () =>
+            this.#linkOrCopy(input, draft, { below, found, hasAcl }),
+          )
+      } finally {
+        closeSync(input)
       }
       const mode = this.#deps.enters ? this.#modeOf(found) | 0o700 : 0o700
       await about(target, 'create', () => disk.mkdir(onDisk(draft), mode))
@@ -112,8 +120,6 @@ export class TreeCopy {
       const message = `${shownText(from)} is not a file, folder or link, so it cannot be copied.`
       throw new AtelierError('FILE_CLOSED', message)
     }
-    if (!found.isSymbolicLink())
-      await about(from, 'read', () => disk.access(onDisk(from), constants.R_OK))
     if (!this.#deps.isMove) return
     const parent = posix.dirname(from)
     await about(parent, 'change', () =>
@@ -126,7 +132,7 @@ export class TreeCopy {
   }
 
   /** Lowers the mode in `found` to what is safe without the original's ACL. Returns whether that has changed it. */
-  async #dropAcl(source: Bytes, found: Stats): Promise<boolean> {
+  async #dropAcl(source: number, found: Stats): Promise<boolean> {
     const { mode } = found
     found.mode = await modeWithoutAcl(source, mode)
     return found.mode !== mode
@@ -143,7 +149,7 @@ export class TreeCopy {
       found.mode &= ~0o070 | ((found.mode & 0o007) << 3)
   }
 
-  async #linkOrCopy(source: Bytes, to: Bytes, original: Original & { readonly below: Bytes }) {
+  async #linkOrCopy(source: number, to: Bytes, original: Original & { readonly below: Bytes }) {
     const { below, found } = original
     const key = `${found.dev} ${found.ino}`
     const first = this.#linked.get(key)
@@ -164,26 +170,27 @@ export class TreeCopy {
       this.#linked.set(key, { path: this.#draft + below, ino: (await disk.lstat(onDisk(to))).ino })
   }
 
-  async #copyFile(source: Bytes, to: Bytes, { found, hasAcl }: Original): Promise<void> {
-    const { O_CREAT, O_EXCL } = constants
-    await withPinned(onDisk(to), O_CREAT | O_EXCL, async (copy) => {
+  async #copyFile(source: number, to: Bytes, { found, hasAcl }: Original): Promise<void> {
+    const { O_CREAT, O_EXCL, O_WRONLY } = constants
+    await withPinned(onDisk(to), O_CREAT | O_EXCL | O_WRONLY, async (path, copy) => {
       const inherited = (this.#deps.enters ?? this.#deps.leaves) && (await disk.stat(copy)).gid
       // Node's own copy would have the original's mode while it is written.
       await (hasAcl && found.size > SMALL_BYTES
         ? copyBytes(source, copy)
         : copyContent(source, copy, found))
       // Node also copies the group.
-      if (inherited !== undefined) await disk.chown(copy, -1, inherited).catch(() => undefined)
+      if (inherited !== undefined) await disk.chown(path, -1, inherited).catch(() => undefined)
       const { gid, mode } = await disk.stat(copy)
-      if (!this.#deps.enters && gid !== found.gid) await this.#keepGroup(copy, found)
+      if (!this.#deps.enters && gid !== found.gid) await this.#keepGroup(path, found)
       // The copy has another owner, whose rights a setuid program would get.
       if ((mode & 0o7777) !== this.#modeOf(found))
         await disk.chmod(copy, this.#modeOf(found)).catch((error: unknown) => {
           // A file system without permissions is good enough for a plain copy.
           if ((found.mode & 0o7777) !== this.#modeOf(found)) throw error
         })
+      await keepTimes(copy, found)
       if (!this.#deps.isMove) return
-      const file = await open(copy)
+      const file = await open(path)
       await file.sync().finally(() => file.close())
     })
   }
@@ -200,7 +207,7 @@ export class TreeCopy {
   }
 }
 
-async function keepTimes(path: Buffer, { atimeMs, mtimeMs }: Stats): Promise<void> {
+async function keepTimes(entry: Entry, { atimeMs, mtimeMs }: Stats): Promise<void> {
   // Node rounds a date to milliseconds, and takes a negative number for the present, but not a negative text.
-  await disk.lutimes(path, String(atimeMs / 1000), String(mtimeMs / 1000)).catch(() => undefined)
+  await disk.lutimes(entry, String(atimeMs / 1000), String(mtimeMs / 1000)).catch(() => undefined)
 }

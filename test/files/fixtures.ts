@@ -1,4 +1,5 @@
 import {
+  constants,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -35,6 +36,7 @@ const CHANGED = {
   lutimes: [0],
   mkdir: [0],
   open: [0],
+  openToRead: [],
   readdir: [],
   rename: [0, 1],
   rmdir: [0],
@@ -127,8 +129,15 @@ export class TestHome {
 
   #wrap(operation: Operation, real: Call): Call {
     return async (...args) => {
-      const paths = args.map((each) =>
-        resolve(String(each).replace(/^\/proc\/self\/fd\/\d+/, (fd) => readlinkSync(fd))),
+      // Other numbers are modes or sizes.
+      const isEntry = (index: number) => index <= (operation === 'copyFile' ? 1 : 0)
+      const paths = args.map((each, index) =>
+        resolve(
+          (typeof each === 'number' && isEntry(index)
+            ? `/proc/self/fd/${each}`
+            : String(each)
+          ).replace(/^\/proc\/self\/fd\/\d+/, (fd) => readlinkSync(fd)),
+        ),
       )
       if (CHANGED[operation].some((place) => !isIn(this.#root, paths[place] ?? '/')))
         throw systemError('OUTSIDE_OF_THE_TEST')
@@ -149,7 +158,9 @@ export class TestHome {
     const isMove = operation === 'rename' || operation === 'link'
     if (isMove && mountOf(dirname(path)) !== mountOf(dirname(other))) throw systemError('EXDEV')
     // Root would have every permission.
-    if (operation === 'access' && (~(statSync(given as Buffer).mode >> 6) & Number(mode)) !== 0)
+    const needed =
+      operation === 'access' ? Number(mode) : operation === 'openToRead' ? constants.R_OK : 0
+    if (needed !== 0 && (~(statSync(given as Buffer).mode >> 6) & needed) !== 0)
       throw systemError('EACCES')
     const result = await call()
     if (operation !== 'stat' && operation !== 'lstat') return result

@@ -11,15 +11,15 @@ export function pinnedPath(descriptor: number): string {
   return `/proc/self/fd/${descriptor}`
 }
 
-/** Opens an entry, and calls `use` with its `pinnedPath`. */
+/** Opens an entry, and calls `use` with its `pinnedPath` and its descriptor. */
 export async function withPinned<T>(
   path: Buffer,
   flags: number,
-  use: (pinned: string) => Promise<T>,
+  use: (pinned: string, descriptor: number) => Promise<T>,
 ): Promise<T> {
   const descriptor = openSync(path, flags, 0o600)
   try {
-    return await use(pinnedPath(descriptor))
+    return await use(pinnedPath(descriptor), descriptor)
   } finally {
     closeSync(descriptor)
   }
