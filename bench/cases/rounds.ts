@@ -28,10 +28,8 @@ export async function inRounds(
 ): Promise<readonly Series[]> {
   const running = await contenders.get(names)
   const samples = new Map<ContenderName, Sample[]>(names.map((name) => [name, []]))
-  for (const contender of running) {
-    say(`warming up ${contender.name}`)
-    await warmUp(contender, measure, effort)
-  }
+  say('warming up')
+  await warmUp(running, measure, effort)
   for (let round = 1; round <= effort.shortRounds; round++) {
     for (const contender of running) {
       say(`round ${round}: ${contender.name}`)
@@ -76,15 +74,18 @@ function usedBy({ program }: Contender): Readonly<Record<string, number>> {
   }
 }
 
-/** Warms up by time and by count, because a few seconds on a busy machine are too short for a just-in-time compiler. */
-async function warmUp(contender: Contender, measure: Measure, effort: Effort): Promise<void> {
+/**
+ * Warms up by time and by count, because a few seconds on a busy machine are too short for a just-in-time compiler. All
+ * contenders take turns until the last is warm, because V8 discards the optimized code of one that waits.
+ */
+async function warmUp(running: readonly Contender[], measure: Measure, effort: Effort): Promise<void> {
   const { warmUpSeconds, warmUpCount } = effort
-  const start = performance.now()
-  let [count, passed] = [0, 0]
-  do {
-    count += (await measured(contender, measure, warmUpSeconds)).count
-    passed = (performance.now() - start) / 1000
-  } while (count < warmUpCount && passed < MAX_WARM_UPS * warmUpSeconds)
+  const counts = running.map(() => 0)
+  for (let seconds = 0; seconds < MAX_WARM_UPS * warmUpSeconds; seconds += ROUND_SECONDS) {
+    if (seconds >= warmUpSeconds && Math.min(...counts) >= warmUpCount) return
+    for (const [index, contender] of running.entries())
+      counts[index] = (counts[index] ?? 0) + (await measured(contender, measure, ROUND_SECONDS)).count
+  }
 }
 
 async function measured(
