@@ -42,6 +42,7 @@ export function applySandbox(
     headers['x-content-type-options'] = 'nosniff'
     return
   }
-  const policies = [headers['content-security-policy'] ?? [], IDE_SANDBOX].flat()
-  headers['content-security-policy'] = policies.join(', ')
+  const own = headers['content-security-policy']
+  // Several values become a list with commas.
+  headers['content-security-policy'] = own === undefined ? IDE_SANDBOX : `${own}, ${IDE_SANDBOX}`
 }
