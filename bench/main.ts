@@ -10,7 +10,8 @@ const FULL: Effort = {
   visits: 7,
   seconds: 4,
   shortRounds: 13,
-  warmUpSeconds: 2,
+  // The cost of a request falls for the first five seconds.
+  warmUpSeconds: 5,
   warmUpCount: 20_000,
   starts: 25,
   jobs: 100,

@@ -3,7 +3,7 @@ import type { Sample, Series } from '../report/result.ts'
 import type { BenchContext, Effort } from './bench-case.ts'
 
 /** Maximum number of warm-up periods to reach the warm-up count. */
-const MAX_WARM_UPS = 4
+const MAX_WARM_UPS = 2
 const ROUND_SECONDS = 1
 const ROUNDS_PER_START = 2
 
@@ -78,13 +78,21 @@ function usedBy({ program }: Contender): Readonly<Record<string, number>> {
  * Warms up by time and by count, because a few seconds on a busy machine are too short for a just-in-time compiler. All
  * contenders take turns until the last is warm, because V8 discards the optimized code of one that waits.
  */
-async function warmUp(running: readonly Contender[], measure: Measure, effort: Effort): Promise<void> {
+async function warmUp(
+  running: readonly Contender[],
+  measure: Measure,
+  effort: Effort,
+): Promise<void> {
   const { warmUpSeconds, warmUpCount } = effort
-  const counts = running.map(() => 0)
-  for (let seconds = 0; seconds < MAX_WARM_UPS * warmUpSeconds; seconds += ROUND_SECONDS) {
-    if (seconds >= warmUpSeconds && Math.min(...counts) >= warmUpCount) return
-    for (const [index, contender] of running.entries())
-      counts[index] = (counts[index] ?? 0) + (await measured(contender, measure, ROUND_SECONDS)).count
+  const progress = running.map((contender) => ({ contender, seconds: 0, count: 0 }))
+  const isWarm = ({ seconds, count }: (typeof progress)[number]) =>
+    seconds >= (count < warmUpCount ? MAX_WARM_UPS : 1) * warmUpSeconds
+  while (!progress.every(isWarm)) {
+    for (const state of progress) {
+      const start = performance.now()
+      state.count += (await measured(state.contender, measure, ROUND_SECONDS)).count
+      state.seconds += (performance.now() - start) / 1000
+    }
   }
 }
 
