@@ -44,5 +44,6 @@ export function applySandbox(
   }
   const own = headers['content-security-policy']
   // Several values become a list with commas.
-  headers['content-security-policy'] = own === undefined ? IDE_SANDBOX : `${own}, ${IDE_SANDBOX}`
+  headers['content-security-policy'] =
+    own === undefined ? IDE_SANDBOX : `${String(own)}, ${IDE_SANDBOX}`
 }

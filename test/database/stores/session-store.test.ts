@@ -98,6 +98,8 @@ t.test('an update changes only the given columns', async (t) => {
   const before = await store.insert({ ...newSession, id: 'columns' })
   const changes: Required<SessionChanges> = {
     name: 'Named',
+    profile: 'large',
+    options: { gpus: 1 },
     serverFailures: 2,
     activeCause: { sign: 'terminal', programs: ['sleep'], since: '2026-11-24T17:00:00.000Z' },
     clusterJobId: '4711',
