@@ -78,3 +78,24 @@ t.test('a warning reaches each interactive shell once, and else the client', asy
   t.strictSame(await Promise.all(terminals.map((count) => count('after'))), [1, 0, 0, 0])
   t.strictSame(sent, ['script', 'tramp', 'other'])
 })
+
+t.test(
+  'a restart is announced at two checks, because a shell may start after the first',
+  async (t) => {
+    const restarted = { lastUsedAt: minute(0), resumed: 'It was restarted.' }
+    const node = createServer((_request, response) => response.end(JSON.stringify(restarted)))
+    await once(node.listen(0, '127.0.0.1'), 'listening')
+    t.teardown(() => void node.close())
+    const session = {
+      ATELIER_DIRECTORY: temporaryFolder(t),
+      ATELIER_ADDRESS: `http://127.0.0.1:${(node.address() as AddressInfo).port}`,
+    }
+    const [ids, sent]: [string[], string[]] = [[], []]
+    const warn = warner(session, { ids, warn: (id) => sent.push(id) > 0 })
+    for (const id of ['first', 'second', 'third']) {
+      ids.push(id)
+      await warn()
+    }
+    t.strictSame(sent, ['first', 'second'])
+  },
+)

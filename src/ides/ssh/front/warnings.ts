@@ -91,15 +91,16 @@ export function warner(
 ): () => Promise<void> {
   const shown = new Set<string>()
   let isRefused = false
-  let isLossTold = false
+  /** How many more checks announce the loss. At the first one, the shell of a new connection may not run yet. */
+  let lossChecks = 2
   return async () => {
     if (isRefused || connections.ids.length === 0) return shown.clear()
     const session = await readSession(environment)
     // After a lock of the user, the token stays invalid. Further attempts would count against this host.
     if (session === 'refused') return void (isRefused = true)
     if (session === undefined) return
-    const loss: Warning[] = session.resumed && !isLossTold ? [{ text: session.resumed }] : []
-    isLossTold ||= loss.length > 0
+    const loss: Warning[] = session.resumed && lossChecks > 0 ? [{ text: session.resumed }] : []
+    lossChecks -= loss.length
     for (const { text, occasion, subject = text } of [
       ...loss,
       ...warningsOf(session, Date.now()),
