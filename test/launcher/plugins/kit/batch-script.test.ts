@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { existsSync, writeFileSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, writeFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { runSetup } from '../../../../src/credentials/run-setup.ts'
@@ -134,9 +134,9 @@ for (const receiver of ['wrapper', 'group', 'program'] as const) {
     // The first real-time signal stands for all of them.
     for (const signal of ENDING_SIGNALS.filter((number) => number <= 34)) {
       t.test(`signal ${signal}`, async (t) => {
-        const { id, read, ended } = await startReceiver(t, 'ulimit -c 0; echo $$; exec sleep 1000')
-        // Bash ignores SIGQUIT until the program has replaced it.
-        await until(() => readFileSync(`/proc/${read('stdout').trim()}/comm`, 'utf8') === 'sleep\n')
+        // Not sleep, because that of uutils survives its first SIGBUS or SIGSEGV.
+        const program = `$SIG{FPE} = "DEFAULT"; $| = 1; print "$$\\n"; sleep 1000`
+        const { id, ended } = await startReceiver(t, `ulimit -c 0; exec perl -e '${program}'`)
         process.kill(id, signal)
         t.strictSame((await ended).slice(1), ['', `${128 + signal}\n`])
       })
