@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError, Option } from 'commander'
-import { usageResponse, usageCsv, type UsageJson } from '../../../api/admin/usage-json.ts'
+import { usageResponse, type UsageJson } from '../../../api/admin/usage-json.ts'
 import { MONTH, shownFigures, USAGE_KEYS } from '../../../database/history/usage-report.ts'
 import { connect, CONNECT_HELP } from '../../client/connect.ts'
 import { withConfig, type ConfigOptions } from '../../options/config-options.ts'
@@ -56,16 +56,17 @@ async function showUsage(context: CliContext, options: Options): Promise<void> {
     if (value !== undefined) query.set(key, value)
   }
   const client = await connect(context, options)
-  const report = usageResponse.parse(
-    await client.request('GET', `/api/v1/usage?${query.toString()}`),
-  )
+  const path = `/api/v1/usage?${query.toString()}`
+  const report = usageResponse.parse(await client.request('GET', path))
   if (report.total.users === 0 && (user ?? group) !== undefined) {
     context.stderr.write(
       `atelier: Warning: No run in these months belongs to ${user ?? `a group ${group}`}. Check the spelling.\n`,
     )
   }
-  if (options.csv) context.stdout.write(usageCsv(report))
-  else print(context, options, { json: report, text: usageText(report) })
+  if (!options.csv) return print(context, options, { json: report, text: usageText(report) })
+  // The server writes the file, so that the audit log has the export.
+  const csv = client.stream(`${path}&format=csv`, new AbortController().signal)
+  for await (const chunk of csv) context.stdout.write(chunk)
 }
 
 function usageText({ by, from, to, items, total }: UsageJson): string {
