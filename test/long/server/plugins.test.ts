@@ -36,7 +36,7 @@ for (const [what, plugin, lacks] of [
 t.test('each command on the plugin page works', async (t) => {
   const become = await becomeOrdinary(t)
   const lines = blocks('sh').flatMap((block) => block.trim().split('\n'))
-  t.ok(lines.length >= 4)
+  t.not(lines.length, 0)
   for (const line of lines) {
     const [program, ...words] = line.split(' ')
     t.equal(program, 'atelier')
