@@ -155,12 +155,14 @@ export class Nodes {
     const sessions = this.#deps.sessionCache.all().filter(({ node, cluster, state }) => {
       return node === row.name && cluster === null && !isFinal(state)
     })
+    // The database has found a retired node empty, while the copies in memory may lag.
+    const isRetired = row.retiredAt !== undefined
     return {
       ...row,
       state: nodeState(row, member),
       self: row.name === this.#deps.membership.local.name,
-      sessions: sessions.length,
-      jobs: this.jobsOf(row.name).length,
+      sessions: isRetired ? 0 : sessions.length,
+      jobs: isRetired ? 0 : this.jobsOf(row.name).length,
       load: member?.meta.load ?? null,
       roundTripMs: this.#deps.membership.roundTrip(row.name) ?? null,
       unreachable: cutFrom(row.name, this.#deps.membership.members()),

@@ -96,6 +96,15 @@ t.test('a node retires once its sessions and begun jobs have ended', async (t) =
   t.match(row(id), { node: 'a', isResumed: true })
 })
 
+t.test('a retired node is listed without work, even if the copy in memory lags', async (t) => {
+  const { api, start, database, isRetired } = await site(t, 'a', 'b')
+  await start({ node: 'b' })
+  t.match(await api.retireNode('b'), { sessions: 1 })
+  await database.query(`update atelier.sessions set state = 'Stopped'`)
+  await isRetired('b')
+  t.match((await api.listNodes())[1], { name: 'b', retiredAt: Date, sessions: 0 })
+})
+
 t.test('a retirement outlasts a restart, but not a new server with that name', async (t) => {
   const { api, register, lose, isRetired } = await site(t, 'a', 'b')
   await api.retireNode('b', { deadline: inHours(1) })
