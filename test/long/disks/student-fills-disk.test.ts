@@ -98,7 +98,15 @@ await t.test('the student finds and deletes the files, while the database is dow
   await page.getByRole('checkbox', { name: 'too-much' }).check()
   await screenshot(page, 'full-disk-files')
   await page.getByRole('button', { name: /^Remove/ }).click()
-  await page.getByRole('button', { name: /for good/ }).click()
+  const deleteForGood = page.getByRole('button', { name: 'Delete for good' })
+  // The database frees a few blocks as it ends, which may be enough for an entry of the bin.
+  const inBin = page.getByText('too-much is in the bin.')
+  await deleteForGood.or(inBin).waitFor()
+  if (await inBin.isVisible()) {
+    await page.getByRole('button', { name: 'Bin', exact: true }).click()
+    await page.getByRole('button', { name: 'Delete too-much for good' }).click()
+  }
+  await deleteForGood.click()
   await until(() => !existsSync(join(accounts.student.home, 'too-much')))
   t.pass('the files are gone')
 })
