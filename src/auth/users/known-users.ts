@@ -1,6 +1,6 @@
 import type { Log } from '../../log.ts'
 import { HintedReader } from '../../system/hinted-reader.ts'
-import type { User, UserLock } from './user.ts'
+import { hasEnded, type User, type UserLock } from './user.ts'
 
 /** The use of a name by the account with this uid. */
 export interface NameUse {
@@ -18,8 +18,8 @@ export interface UserStore {
   noteUse(name: string, use: NameUse): Promise<User>
 }
 
-/** Stores a lock that the database has lost. Throws DATABASE_UNAVAILABLE. */
-type LockAgain = (name: string, lock: UserLock) => Promise<User>
+/** Stores a lock that the database has lost. Returns undefined if another node has been faster. Throws DATABASE_UNAVAILABLE. */
+type LockAgain = (name: string, lock: UserLock) => Promise<User | undefined>
 
 /**
  * Keeps all users in memory, so that requests need no database. If the database does not answer, a name is bound on this
@@ -95,7 +95,7 @@ export class KnownUsers extends HintedReader {
   async restoreLocks(users: readonly Pick<User, 'name' | 'lock'>[]): Promise<void> {
     for (const user of users) {
       const lock = lostLock(user, this.#users.get(user.name))
-      if (lock) this.apply([await this.#deps.lockAgain(user.name, lock)])
+      if (lock) this.apply(await this.#lockAgain(user.name, lock))
     }
   }
 
@@ -105,12 +105,19 @@ export class KnownUsers extends HintedReader {
     const isCurrent = (user: User) => this.#users.get(user.name) === user
     for (const user of known) {
       const lock = isCurrent(user) && lostLock(user, stored.get(user.name))
-      if (lock) stored.set(user.name, await this.#deps.lockAgain(user.name, lock))
+      const [locked] = lock ? await this.#lockAgain(user.name, lock) : []
+      if (locked) stored.set(user.name, locked)
     }
     for (const user of known.filter(isCurrent)) {
       if ((stored.get(user.name)?.version ?? 0) < user.version) this.#users.delete(user.name)
     }
     this.apply([...stored.values()])
+  }
+
+  /** Returns the user's row afterwards. */
+  async #lockAgain(name: string, lock: UserLock): Promise<readonly User[]> {
+    const user = await this.#deps.lockAgain(name, lock)
+    return user === undefined ? this.#deps.store.list([name]) : [user]
   }
 
   async #write(name: string): Promise<void> {
@@ -127,7 +134,5 @@ function lostLock(
   stored: User | undefined,
 ): UserLock | undefined {
   if (!known?.lock || stored?.lock) return undefined
-  return stored?.endedLock !== undefined && stored.endedLock >= known.lock.at
-    ? undefined
-    : known.lock
+  return hasEnded(known.lock, stored) ? undefined : known.lock
 }

@@ -187,6 +187,14 @@ export function accessVersionOf(user: Pick<User, 'revokedAt'> | undefined): stri
   return String(user?.revokedAt?.getTime() ?? 0)
 }
 
+/** True if the database has seen this lock lifted, or a later one. */
+export function hasEnded(
+  lock: UserLock,
+  stored: { readonly endedLock?: Date | null } | undefined,
+): boolean {
+  return stored?.endedLock != null && stored.endedLock >= lock.at
+}
+
 /** Throws STATE_CHANGED if the access of a user has changed since an administrator saw the version `seen`. */
 export function requireAccessVersion(
   user: Pick<User, 'revokedAt'> | undefined,

@@ -19,3 +19,12 @@ t.test('a late lock does not undo a later unlock, but a lock can be repeated', a
   await users.unlock('bob', accessVersionOf(await users.lock('bob', 'root', null, seen)))
   await t.rejects(users.lock('bob', 'root', null, seen), CHANGED)
 })
+
+t.test('only the first node restores a lost lock, also after an unlock', async (t) => {
+  const lost = { at: new Date(Date.now() - 60_000), by: 'root', reason: 'left' }
+  const restored = await users.lockAgain('cyd', lost)
+  t.match(restored, { lock: { by: 'root', reason: 'left' } })
+  t.equal(await users.lockAgain('cyd', lost), undefined)
+  await users.unlock('cyd', accessVersionOf(restored))
+  t.equal(await users.lockAgain('cyd', lost), undefined)
+})

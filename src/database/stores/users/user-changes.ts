@@ -1,5 +1,10 @@
 import type { UserChanges } from '../../../auth/users/user-administration.ts'
-import { requireAccessVersion, type User } from '../../../auth/users/user.ts'
+import {
+  hasEnded,
+  requireAccessVersion,
+  type User,
+  type UserLock,
+} from '../../../auth/users/user.ts'
 import { AtelierError } from '../../../errors.ts'
 import type { Database, Transaction } from '../../connect.ts'
 import { storableText } from '../../storable-text.ts'
@@ -35,15 +40,21 @@ const BEGIN_ERASURE = `
   where user_name = $1 and coalesce(erasing_until < now(), true) returning user_name`
 
 const READ_ACCESS = `
-  select revoked_at as "revokedAt", locked_at is not null as "isLocked" from atelier.users where user_name = $1`
+  select revoked_at as "revokedAt", locked_at is not null as "isLocked", ended_lock as "endedLock"
+  from atelier.users where user_name = $1`
 
-type Access = Pick<User, 'revokedAt'> & { readonly isLocked: boolean }
+interface Access extends Pick<User, 'revokedAt'> {
+  readonly isLocked: boolean
+  readonly endedLock: Date | null
+}
 
 interface EndOfAccess {
   /** The values of the statement from $2 on. */
   readonly texts?: readonly (string | null)[]
   /** Throws to refuse the change. It runs while the user's row is locked. */
   readonly check?: (access: Access | undefined) => void
+  /** Returns false to leave the row as it is. */
+  readonly isNeeded?: (access: Access | undefined) => boolean
 }
 
 /** Changes users with all that belongs to them. Access always changes in one transaction. */
@@ -60,6 +71,12 @@ export class PostgresUserChanges implements UserChanges {
       if (!access?.isLocked) requireAccessVersion(access, seen)
     }
     return found(await this.#endAccess(LOCK, name, { texts: [by, reason], check }))
+  }
+
+  /** Stores a lock that the database has lost. Returns undefined if another node has been faster. */
+  async lockAgain(name: string, lock: UserLock): Promise<User | undefined> {
+    const isNeeded = (access: Access | undefined) => !access?.isLocked && !hasEnded(lock, access)
+    return this.#endAccess(LOCK, name, { texts: [lock.by, lock.reason], isNeeded })
   }
 
   /** Revokes again, because a node that had not heard of the lock may have issued credentials. */
@@ -128,11 +145,13 @@ export class PostgresUserChanges implements UserChanges {
   async #endAccess(
     statement: string,
     name: string,
-    { texts = [], check }: EndOfAccess = {},
+    { texts = [], check, isNeeded }: EndOfAccess = {},
   ): Promise<User | undefined> {
     const [row] = await this.#database.transaction(async (transaction) => {
       await lockUserRows(transaction, storableText(name))
-      if (check) check((await transaction.query<Access>(READ_ACCESS, [storableText(name)]))[0])
+      const [access] = await transaction.query<Access>(READ_ACCESS, [storableText(name)])
+      check?.(access)
+      if (isNeeded?.(access) === false) return []
       return transaction.query<HintedUserRow>(
         statement,
         [name, ...texts].map((text) => text && storableText(text)),

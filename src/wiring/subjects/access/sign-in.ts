@@ -214,9 +214,11 @@ function identifyUsers(opened: OpenedNode, deps: SignInDeps) {
     store: new PostgresUserStore({ database }),
     // If a source of accounts does not answer, the task that ends sign-ins tries again.
     onChange: (user, before) => void onChange(user, before).catch(() => undefined),
-    lockAgain: async (name, { by, reason }): Promise<User> => {
+    lockAgain: async (name, lock): Promise<User | undefined> => {
       await signIns.signOutEverywhere(name)
-      const user = await changes.lock(name, by, reason)
+      const user = await changes.lockAgain(name, lock)
+      if (user === undefined) return undefined
+      const { reason, by } = lock
       const details = { reason, by, repeated: 'The database had lost this lock.' }
       audit.record({ action: 'user.locked', user: name, details })
       return user
