@@ -10,10 +10,13 @@ const OF_EXTENSIONS = `# From 3.3 on, it needs Git 2.52. With an older Git, the 
 gitpython<3.3
 `
 
+/** Many extensions need rich, which does not accept Pygments 3. Their installation would fail. */
+const LIMITS = ['pygments<3']
+
 const uv = `${TEST_CACHE}/ides/jupyter/venv/bin/uv`
 // The installer accepts Python from 3.9 on, and older Pythons need older packages.
 const compile =
   'pip compile - --universal --python-version 3.9 --no-annotate --no-header --system-certs'
-const input = [...JUPYTER_PACKAGES, ...TEMPLATE_PACKAGES].join('\n')
+const input = [...JUPYTER_PACKAGES, ...TEMPLATE_PACKAGES, ...LIMITS].join('\n')
 const versions = execFileSync(uv, [...compile.split(' '), '--quiet'], { input, encoding: 'utf8' })
 writeFileSync(TESTED_VERSIONS, `# Written by "npm run lock-jupyter".\n${versions}${OF_EXTENSIONS}`)
