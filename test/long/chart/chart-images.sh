@@ -145,7 +145,7 @@ for wanted; do
       if ! have "$name"; then
         mkdir "$work/$wanted"
         git archive "$wanted" | tar -xC "$work/$wanted"
-        build "$name" --target atelier "$work/$wanted"
+        build "$name" --target atelier --build-arg "NODE_IMAGE=$node" "$work/$wanted"
       fi
       ;;
   esac
