@@ -41,11 +41,10 @@ export async function checkApp(
     }
   } finally {
     // Not by force, so that the app can return its licence.
-    if (!hasEnded(now))
-      await sessions.until((await sessions.stop(now, { force: false })) ?? now, hasEnded)
-    // Stopping an ended session removes it, with its output.
+    if (!hasEnded(now)) await sessions.until(await sessions.stop(now, { force: false }), hasEnded)
+    // The removal deletes the session's output.
     await reading
-    await sessions.stop(now, { force: false })
+    await sessions.remove(now)
   }
   const { hints, waits, output } = await reading
   const problems = [...verdict.problems, ...(now.state === 'Active' ? [] : waits), ...hints]
