@@ -13,7 +13,8 @@ mount -t tmpfs -o mode=755 tmpfs /dev
 mknod -m 666 /dev/null c 1 3
 mknod -m 666 /dev/zero c 1 5
 for name in bin lib lib64; do [ ! -e /$name ] || ln -s usr/$name store/rootfs/$name; done
-list() { find /dev home store -printf '%p %U %G %m\\n' | sort; }
+# The job creates the user's personal libraries in .local.
+list() { find /dev home store -name .local -prune -o -printf '%p %U %G %m\\n' | sort; }
 list >before
 "$@" </dev/null 2>/dev/zero
 list >after`
