@@ -1,6 +1,7 @@
 import type { TeamJson } from '../../api/teams/team-json.ts'
 import { type Api, ApiError } from '../api/api.ts'
 import type { Items } from '../api/session-view.ts'
+import { contentAddress } from '../files/page/addresses.ts'
 import { type FileLink, type LinkTarget, listTargets } from './file-link.ts'
 
 export interface ReadableTargets {
@@ -29,7 +30,7 @@ async function requireReadable(api: Api, target: LinkTarget): Promise<LinkTarget
   } catch (error) {
     if (!(error instanceof ApiError && error.code === 'FOLDER_NOT_FOUND')) throw error
     // A range after the end opens the file, and adds no download to the audit log.
-    await api.readPart(`/files/content?${query}`, { from: 2 ** 52, most: 1 })
+    await api.readPart(contentAddress(target.path), { from: 2 ** 52, most: 1 })
   }
   return target
 }
