@@ -93,9 +93,8 @@ t.test('usage from the command line', async (t) => {
   t.match((await usage('--by', 'month', '--of-group', 'nogroup')).stdout, /\n2024-05 +1 /)
   const { stdout: csv } = await usage('--of-user', '=gone', '--csv')
   t.equal(csv.split('\r\n')[1], `"'=gone",1,2,0,0.5,0,6`)
-  t.match(await auditEntries(user, { action: 'admin.exported', user: '=gone' }), [
-    { details: { report: 'usage' } },
-  ])
+  const [exported] = await auditEntries(user, { action: 'admin.exported', user: '=gone' })
+  t.equal(exported?.details['report'], 'usage')
   const file = await user.fetch('/api/v1/usage?to=2024-05&user==gone&format=csv')
   t.equal(Buffer.from(await file.arrayBuffer()).toString(), csv)
   t.match(await usage('--from', '2024-06'), { code: 1, stderr: /must not be later than 2024-05/ })
