@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { Log } from '../../log.ts'
 import { HintedReader } from '../../system/hinted-reader.ts'
 import { hasEnded, type User, type UserLock } from './user.ts'
@@ -70,13 +71,7 @@ export class KnownUsers extends HintedReader {
   apply(users: readonly User[]): void {
     for (const user of users) {
       const before = this.#users.get(user.name)
-      if (before !== undefined && before.version >= user.version) continue
-      if (lostLock(before, user)) {
-        this.changed(user.name)
-        continue
-      }
-      this.#users.set(user.name, user)
-      this.#deps.onChange(user, before)
+      if (before === undefined || before.version < user.version) this.#replace(before, user)
     }
   }
 
@@ -99,7 +94,7 @@ export class KnownUsers extends HintedReader {
     }
   }
 
-  /** After a failover, rows may have lower versions than the `known` ones, or be missing. */
+  /** After a failover, rows may be missing, have lower versions than the `known` ones, or use the same for another change. */
   async #read(known: readonly User[], names?: readonly string[]): Promise<void> {
     const stored = new Map((await this.#deps.store.list(names)).map((user) => [user.name, user]))
     const isCurrent = (user: User) => this.#users.get(user.name) === user
@@ -108,10 +103,19 @@ export class KnownUsers extends HintedReader {
       const [locked] = lock ? await this.#lockAgain(user.name, lock) : []
       if (locked) stored.set(user.name, locked)
     }
-    for (const user of known.filter(isCurrent)) {
-      if ((stored.get(user.name)?.version ?? 0) < user.version) this.#users.delete(user.name)
+    for (const before of known.filter(isCurrent)) {
+      const user = stored.get(before.name)
+      if (user === undefined) this.#users.delete(before.name)
+      else if (!isDeepStrictEqual(user, before)) this.#replace(before, user)
     }
     this.apply([...stored.values()])
+  }
+
+  /** A row that would lift a lost lock is read again instead. */
+  #replace(before: User | undefined, user: User): void {
+    if (lostLock(before, user)) return this.changed(user.name)
+    this.#users.set(user.name, user)
+    this.#deps.onChange(user, before)
   }
 
   /** Returns the user's row afterwards. */

@@ -38,6 +38,15 @@ t.test('after a failover, the older rows of the database count', async (t) => {
   t.strictSame(users.all(), [user()])
 })
 
+t.test('after a failover, a change with the version of a lost one counts', async (t) => {
+  const { store, users, changes } = await stage(user({ version: 2, signedInBy: 'pam' }))
+  store.rows.set('ann', user())
+  const locked = store.change('ann', { lock: LOCK })
+  await users.readSome(['ann'])
+  t.strictSame(users.get('ann'), locked)
+  t.strictSame(changes, ['ann new to 2', 'ann 2 to 2'])
+})
+
 t.test(
   'stores a lock again that the database has lost, whatever version its row has',
   async (t) => {

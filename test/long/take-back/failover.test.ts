@@ -92,7 +92,8 @@ t.test('a standby is promoted while it lags', async (t) => {
     const locks = () => query('select lock_reason from atelier.users where locked_at is not null')
     await until(async () => (await locks()).length > 0)
     t.strictSame(await locks(), [{ lock_reason: 'left' }])
-    await user.request('DELETE', '/api/v1/users/leaver/lock')
+    const unlocked = await user.request('DELETE', '/api/v1/users/leaver/lock')
+    t.equal(unlocked.status, 200, JSON.stringify(unlocked.body))
     t.match((await user.request('GET', '/api/v1/users/leaver')).body, {
       name: 'leaver',
       lock: null,
