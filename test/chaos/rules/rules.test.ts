@@ -41,6 +41,15 @@ const noHome = { state: 'Failed', reason: 'Your home directory does not respond.
 const renamed = change(1000, 'rename', { name: 'second', status: 200 })
 const behind = (at: number) => view(at, {}, { sessions: [session({ version: 0 })] })
 
+const UNANSWERED = [change(100, 'start', { target: '', status: 0 }), ide(200, 11)]
+const repeated = change(20_000, 'start', { status: 201 })
+
+// prettier-ignore
+testRule('sessions', UNANSWERED, [
+  ['its age counts from the first attempt', [repeated, exit(101_000, 11), seen(102_000, { state: 'Stopped' })]],
+  ['it ends for no reason after a repeated start', [repeated, exit(30_000, 11)], /ended without a cause/],
+])
+
 // prettier-ignore
 testRule('sessions', STARTED, [
   ['an IDE ends for no reason', [exit(5000, 11)], /ended without a cause/],

@@ -143,7 +143,12 @@ function answersOf(history: History): readonly (Event<'use'> & { readonly ide: I
 }
 
 function requestsBySession(history: History) {
-  const starts = changesOf(history, 'start', 'restart')
+  const attempts = changesOf(history, 'start')
+  // A repeated start returns the session that an earlier attempt may have created.
+  const starts = changesOf(history, 'start', 'restart').map((start) => {
+    const first = start.action === 'start' && attempts.find(({ name }) => name === start.name)
+    return first ? { ...start, began: first.began } : start
+  })
   const stops = changesOf(history, 'stop')
   return (id: string) => ({
     starts: starts.filter(({ target }) => target === id),
