@@ -3,12 +3,12 @@ const SHARES_KUBERNETES =
   /^test\/long\/((chart|kubernetes(-helper|-images|-load|-site)?)\/|kubernetes-jobs\/(?!jobs\.))/
 
 /**
- * The first two overload the machine on purpose. The others promise that no request fails, which holds only within the shipped
- * timeouts: 15 s for the restart of a node, and 3 s for a balancer's health check or a connection to the database. A neighbour
- * can starve a node for longer.
+ * The first two overload the machine on purpose. The third is so slow that it needs a whole processor to end in time. The others
+ * promise that no request fails, which holds only within the shipped timeouts: 15 s for the restart of a node, and 3 s for a
+ * balancer's health check or a connection to the database. A neighbour can starve a node for longer.
  */
 const RUNS_ALONE =
-  /^test\/long\/(course\/|kubernetes-load\/|setup\/|services\/single-node-routing\.|upgrade\/node-by-node\.|cluster\/(balancers|dead-links|node-without-service|rolling-\w+)\.)/
+  /^test\/long\/(course\/|kubernetes-load\/|limits\/guest\.|setup\/|services\/single-node-routing\.|upgrade\/node-by-node\.|cluster\/(balancers|dead-links|node-without-service|rolling-\w+)\.)/
 
 /** All labs use the same uids and /tmp, so each would report the temporary files of another as leftovers. */
 const IS_LAB = /^test\/long\/chaos-lab/
