@@ -1,8 +1,9 @@
 import { constants } from 'node:fs'
 import { access, lstat, mkdir, open, readFile, realpath, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { execa } from 'execa'
 import { ignoring } from '../../errors.ts'
-import type { ServerAccount } from './server-account.ts'
+import { commandAs, SERVER_ENVIRONMENT, type ServerAccount } from './server-account.ts'
 import { pidInFile } from './postmaster.ts'
 import { assertSocketFits } from './server-command.ts'
 
@@ -23,7 +24,7 @@ export interface ServerDirectory {
 
 /**
  * Creates the directory and its socket folder, accessible only to `account`. Throws an Error if the
- * path is too long.
+ * path is too long, or if the account cannot reach it.
  */
 export async function prepareDirectory(
   directory: string,
@@ -32,7 +33,10 @@ export async function prepareDirectory(
   await mkdir(directory, { recursive: true })
   // Postgres reports resolved paths, which are compared to identify a running server.
   const root = await realpath(directory)
-  if (account) await assertOwner(join(root, 'data'), account)
+  if (account) {
+    await assertOwner(join(root, 'data'), account)
+    await assertReachable(dirname(root), account)
+  }
   const socket = join(root, 'socket')
   assertSocketFits(socket)
   await mkdir(socket, { recursive: true })
@@ -67,6 +71,18 @@ async function assertOwner(data: string, { name, uid }: ServerAccount): Promise<
   if (owner === uid) return
   throw new Error(
     `${data} does not belong to ${name}, the account of the database (node.user). Change the owner with: chown -R ${name}: ${dirname(data)}`,
+  )
+}
+
+/** Postgres names only the file that it cannot open, and not the closed folder above it. */
+async function assertReachable(folder: string, account: ServerAccount): Promise<void> {
+  const { file, args } = commandAs(account, 'test', ['-x', folder])
+  const { exitCode } = await execa(file, args, { env: SERVER_ENVIRONMENT, reject: false, cwd: '/' })
+  if (exitCode !== 1 || folder === '/') return
+  await assertReachable(dirname(folder), account)
+  const mode = ((await lstat(folder)).mode & 0o777).toString(8)
+  throw new Error(
+    `${account.name}, the account of the database (node.user), cannot enter ${folder}, which has the mode ${mode}. Choose another data.directory, or run: chmod o+x ${folder}`,
   )
 }
 

@@ -182,6 +182,12 @@ t.test('explains why the server cannot start', async (t) => {
   if (account) {
     const rootly = new EmbeddedPostgres({ directory: shared, log: silent })
     await t.rejects(rootly.start(), /cannot run as root; it needs another account/)
+    const closed = await databaseDirectory(t)
+    await mkdir(closed, { mode: 0o700 })
+    await t.rejects(
+      newServer(t, join(closed, 'data', 'postgres')).start(),
+      new RegExp(`cannot enter ${closed}, which has the mode 700\\..* chmod o\\+x ${closed}$`),
+    )
   }
   const server = newServer(t, shared)
   await server.start()
