@@ -343,8 +343,9 @@ function writeCompressed(file) {
 
 /** Returns the licenses of the packages that these files belong to. Most require that copies include them. */
 function licenses(files) {
+  // A node_modules deeper in a package, as in koa/lib, holds no packages, only copies of their code.
   const folders = new Set(
-    files.flatMap((file) => file.match(/^.*node_modules\/(@[^/]+\/)?[^/]+/)?.[0] ?? []),
+    files.flatMap((file) => file.match(/^.*?(\/?node_modules\/(@[^/]+\/)?[^/]+)+/)?.[0] ?? []),
   )
   return [...folders]
     .toSorted((a, b) => a.localeCompare(b))

@@ -121,7 +121,8 @@ export class Api {
 
   /** Middleware for all added operations. An unsupported method gets 405 with an Allow header. */
   middleware(): readonly Middleware[] {
-    return [this.#router.routes() as Middleware, allowedMethods()]
+    // Each route fills the state itself, so it needs none from the app.
+    return [this.#router.routes() as unknown as Middleware, allowedMethods()]
   }
 
   #register(
@@ -175,7 +176,7 @@ function withTerms({ requireTerms }: ApiDeps): Middleware<SignedIn> {
 }
 
 const administratorsOnly: Middleware<SignedIn> = async (ctx, next) => {
-  await requireReach(ctx.state, ctx['params'].user)
+  await requireReach(ctx.state, ctx.params?.['user'])
   await next()
 }
 
@@ -188,10 +189,10 @@ function known({ token: _token, ...state }: SignedIn): SignedIn {
   return state
 }
 
-function requestOf<O extends RequestShape>(operation: O, ctx: Context): RequestOf<O> {
+function requestOf<O extends RequestShape>(operation: O, ctx: Context<SignedIn>): RequestOf<O> {
   const { params, query, headers, body } = operation
   return {
-    params: params && parseInput(z.object(params), ctx['params']),
+    params: params && parseInput(z.object(params), ctx.params),
     query: query && parseInput(z.object(query), ctx.query),
     headers: headers && parseInput(z.object(headers), ctx.headers),
     body: body && parseBody(ctx, body),

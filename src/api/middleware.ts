@@ -76,7 +76,7 @@ export function ownOrigin(): Middleware {
  */
 export function allowedMethods(): Middleware {
   return async (ctx, next) => {
-    const matched: readonly { readonly methods: readonly string[] }[] = ctx['matched'] ?? []
+    const matched = ctx.matched ?? []
     const methods = new Set(matched.flatMap((layer) => layer.methods))
     if (methods.size === 0 || methods.has(ctx.method)) return next()
     ctx.set('Allow', [...methods].join(', '))
@@ -196,7 +196,7 @@ export function genuineHops({
  */
 export function atHolder({ sessions, apiForwarder }: HolderDeps): Middleware<SignedIn> {
   return async (ctx, next) => {
-    const { id } = ctx['params'] as { id: string }
+    const { id } = ctx.params as { id: string }
     await sessions.findSession(ctx.state.user, id)
     const heldOf = (): Held => sessions.getSession(ctx.state.user, id)
     if (apiForwarder.toHolder(ctx.req, ctx.res, heldOf)) ctx.respond = false
@@ -211,7 +211,7 @@ export function atHolder({ sessions, apiForwarder }: HolderDeps): Middleware<Sig
 export function atJobsNode(deps: JobHolderDeps): Middleware<SignedIn> {
   const { jobFor, jobsShared, outputRoot, isMember, apiForwarder } = deps
   return async (ctx, next) => {
-    const { id } = ctx['params'] as { id: string }
+    const { id } = ctx.params as { id: string }
     const job = await jobFor(ctx.state, id)
     if (job.outputRemovedAt !== null) throw new AtelierError('OUTPUT_REMOVED')
     if (!jobsShared) requireOutputNode(job, isMember)

@@ -96,7 +96,7 @@ export interface RequestOf<O extends RequestShape> {
   readonly headers: Parsed<O['headers']>
   readonly body: O['body'] extends z.ZodType ? z.output<O['body']> : undefined
   /** For data outside the schemas, such as the client's address. */
-  readonly ctx: Context
+  readonly ctx: Context<SignedIn>
 }
 
 /** The request of an authenticated user. */

@@ -22,7 +22,7 @@ function books(): Api {
   const api = new Api({
     signedIn: async (ctx, next) => {
       if (ctx.get('scopes') === '') throw new AtelierError('NOT_SIGNED_IN')
-      const scopes = ctx.get('scopes').split(',') as Scope[]
+      const scopes = String(ctx.get('scopes')).split(',') as Scope[]
       const role = ctx.get('role') === 'administrator' ? 'administrator' : 'user'
       ctx.state = { user: 'ann', role, scopes, mayUsePower: true, expiresAt: null, session: null }
       await next()

@@ -17,13 +17,13 @@ export interface AuditedDeps {
 }
 
 /** Records an event with the origin of the request. */
-export function recordRequest(deps: AuditedDeps, ctx: Context, event: AuditEvent): void {
+export function recordRequest(deps: AuditedDeps, ctx: Context<SignedIn>, event: AuditEvent): void {
   const { actor, address, ...means } = originOf(deps, ctx)
   deps.audit.record({ actor, address, ...event, details: { ...event.details, ...means } })
 }
 
-function originOf({ clientOf }: AuditedDeps, ctx: Context): Omit<Origin, 'access'> {
-  const { user, session, job, token, isByOperator } = ctx.state as SignedIn
+function originOf({ clientOf }: AuditedDeps, ctx: Context<SignedIn>): Omit<Origin, 'access'> {
+  const { user, session, job, token, isByOperator } = ctx.state
   const client = { actor: isByOperator ? OPERATOR : user, address: clientOf(ctx.req).address }
   if (session !== null) return { ...client, means: 'session', bySession: session }
   if (job !== undefined) return { ...client, means: 'job', byJob: job }
@@ -49,7 +49,7 @@ export function auditedRequests(
     ctx.state.record = (event) => recordRequest(deps, ctx, event)
     ctx.state.usesPower = (owner) => (power = { owner })
     const record = (action: AuditEvent['action'], result: string | number) => {
-      const user = power?.owner ?? ctx['params']?.user
+      const user = power?.owner ?? ctx.params?.['user']
       recordRequest(deps, ctx, { action, user, details: detailsOf(operation, ctx, result) })
     }
     try {
@@ -64,7 +64,7 @@ export function auditedRequests(
     if (ctx.respond === false) return
     const isOnOthers = isRead
       ? power?.owner !== undefined &&
-        reads.isNew(JSON.stringify([ctx.state.user, operation.id, ctx['params']]))
+        reads.isNew(JSON.stringify([ctx.state.user, operation.id, ctx.params]))
       : power !== undefined
     if (isListed || isOnOthers) record('admin.request', ctx.status)
   }
@@ -104,10 +104,10 @@ export function auditedTokens(
   }
 }
 
-function detailsOf(operation: RequestShape, ctx: Context, result: string | number) {
-  const roles = (ctx.state as SignedIn).roles?.names ?? []
+function detailsOf(operation: RequestShape, ctx: Context<SignedIn>, result: string | number) {
+  const roles = ctx.state.roles?.names ?? []
   const own = { operation: operation.id, result, ...(roles.length > 0 && { roles }) }
-  const { params } = ctx as { params?: object }
+  const { params } = ctx
   // Only a request that succeeded has passed its schema, which limits what it can contain.
   if (typeof result === 'string') return { ...plainFields(params), ...own }
   const query = Object.entries(ctx.query).filter(([name]) => name in (operation.query ?? {}))

@@ -118,7 +118,7 @@ export function secretRoutes(api: Api, deps: AuditedDeps & { readonly secrets: S
         owner,
         { ...body, name },
         Buffer.from(body.valueBase64, 'base64'),
-        ctx.state['origin'],
+        ctx.state.origin,
       )
     recordRequest(deps, ctx, {
       action: body ? 'credential.secret-set' : 'credential.secret-deleted',

@@ -8,6 +8,7 @@ import { type AuditedDeps, recordRequest } from '../admin/audited-requests.ts'
 import type { Api } from '../api.ts'
 import { unreadableBody } from '../middleware.ts'
 import { queryInteger } from '../request-fields.ts'
+import type { SignedIn } from '../sign-in/signed-in.ts'
 import {
   binResponse,
   ENTRY_ERRORS,
@@ -196,7 +197,7 @@ const binPage = z.union([binResponse, binResponse.shape.items.transform((items) 
 interface PathsRequest {
   readonly user: string
   readonly body: { readonly paths: readonly string[]; readonly folder?: string }
-  readonly ctx: Context
+  readonly ctx: Context<SignedIn>
 }
 
 /** Lists and changes files with the permissions of the user's account. */

@@ -95,7 +95,7 @@ export function personalDataRoutes(
     const by = { actor: user, address: deps.clientOf(ctx.req).address }
     const pseudonym = await personalData.eraseUser(name, by)
     // The audit log records this request with its parameters.
-    ctx['params'].user = pseudonym
+    ctx.params = { ...ctx.params, user: pseudonym }
     if (!losesAccount && (await accounts.judge(name).catch(() => undefined))?.admitted) {
       warnings.push(`The account ${name} can sign in again, as a new user. Disable or delete it.`)
     }

@@ -143,7 +143,7 @@ export interface RouteDeps {
  * users' jobs is always explicit.
  */
 export function userOf(ctx: Context): User {
-  const user = tryOr(() => decodeURIComponent(ctx.get(USER_HEADER)), '')
+  const user = tryOr(() => decodeURIComponent(String(ctx.get(USER_HEADER))), '')
   if (user !== '') return user
   throw new AtelierError('BAD_REQUEST', `The header ${USER_HEADER} must name the user.`)
 }

@@ -20,7 +20,7 @@ const common = { summary: '', params: { id: z.string() }, responses: { 204: { de
 function library(events: AuditEvent[]): Koa {
   const api = new Api({
     signedIn: (ctx, next) => {
-      const user = ctx.get('user')
+      const user = String(ctx.get('user'))
       const role = user === 'boss' ? 'administrator' : 'user'
       ctx.state = {
         user,

@@ -83,8 +83,8 @@ class ApiNodes extends TestNodes {
     const api = new Api({
       signedIn: async (ctx, next) => {
         this.requested.push(name)
-        const user = ctx.get('x-user') || 'ada'
-        const scopes = ctx.get('x-scopes').split(',') as Scope[]
+        const user = String(ctx.get('x-user')) || 'ada'
+        const scopes = String(ctx.get('x-scopes')).split(',') as Scope[]
         ctx.state = {
           user,
           role: 'user',
