@@ -45,8 +45,11 @@ const withTerminals = (name, command) =>
     ? ['unshare', '--mount', 'sh', '-c', TERMINALS, 'sh', ...command]
     : command
 
+/** Ends a program with its parent. Ctrl-C does not reach timeout(1), which has its own process group. */
+const WITH_PARENT = '--pdeathsig=TERM'
+
 /** Reports the processor time with `times`, the shell's command for the time of its children and of all their awaited children. */
-const MEASURED = `timeout -k 20 "$@"; code=$?; times >&3; exit $code`
+const MEASURED = `setpriv ${WITH_PARENT} timeout -k 20 "$@"; code=$?; times >&3; exit $code`
 
 async function run({ name, command }, { project, secondsAtMost, endsAt = Infinity, environment }) {
   const output = join(project, '.tap', 'results', `${name.replaceAll('/', '-')}.tap`)
@@ -54,9 +57,10 @@ async function run({ name, command }, { project, secondsAtMost, endsAt = Infinit
   const file = openSync(output, 'w')
   const began = performance.now()
   const seconds = Math.min(secondsAtMost, secondsUntil(endsAt))
+  const test = isolated(name, withTerminals(name, command))
   const child = spawn(
-    'sh',
-    ['-c', MEASURED, 'sh', String(seconds), ...isolated(name, withTerminals(name, command))],
+    'setpriv',
+    [WITH_PARENT, 'sh', '-c', MEASURED, 'sh', String(seconds), ...test],
     {
       cwd: project,
       env: { ...process.env, ...environment, TAP_TIMEOUT: String(secondsAtMost - 10) },
