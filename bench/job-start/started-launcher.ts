@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { LauncherClient } from '../../src/launcher/service/client.ts'
 import type { Job } from '../../src/launcher/service/job.ts'
+import { testAccount } from '../../test/fixtures/hosts/server-account.ts'
 import type { Workplace } from '../workplace.ts'
 import type { NotedCommand } from './noted-command.ts'
 
@@ -18,6 +19,8 @@ export interface StartedLauncher {
 
 /** Starts a Launcher for the jobs of one account, and waits until it responds. */
 export async function startLauncher(workplace: Workplace, user: string): Promise<StartedLauncher> {
+  // As root, the Launcher refuses to start without the account of nodes.
+  await testAccount()
   const data = workplace.folder('launcher')
   const settings = [`data.directory="${data}"`, `launcher.user="${user}"`]
   const command = ['launcher', ...settings.flatMap((setting) => ['--set', setting])]
