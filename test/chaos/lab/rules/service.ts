@@ -5,6 +5,8 @@ import { missingMails } from './missing-mails.ts'
 /** For how long after a fault an action may still fail, in ms in which the nodes could run. */
 const RECOVERY_MS = 15_000
 
+const REFUSED_EDIT = /^\w+ 126 .*has changed while this job of a schedule waited/
+
 /** Without a fault each valid action succeeds, and no action ends another's program. Of the faults, only a deadline does. */
 export function checkService(history: History): readonly Finding[] {
   const faults = faultsOf(history).map((fault) => {
@@ -30,7 +32,7 @@ export function checkService(history: History): readonly Finding[] {
   const journal = eventsOf(history, 'journal')
   const jobs = new Map(eventsOf(history, 'job-ended').map((each) => [each.program, each]))
   const programs = eventsOf(history, 'program').flatMap(
-    ({ program: subject, began, at: accepted }) => {
+    ({ program: subject, began, at: accepted, job: order }) => {
       const last = journal.findLast(({ program }) => program === subject)
       const job = jobs.get(subject)
       const isComplete = last?.says === 'done' || last?.says === 'result'
@@ -44,7 +46,11 @@ export function checkService(history: History): readonly Finding[] {
       const metDeadline = faults.some(
         (fault) => fault.kind === 'deadline' && overlap(fault, { began, ended: at }),
       )
-      return metDeadline || hadFault({ began, ended: accepted })
+      const isRightRefusal =
+        order?.isScheduled &&
+        REFUSED_EDIT.test(failure) &&
+        wasEdited(history, order.script, { began: accepted, ended: at })
+      return metDeadline || isRightRefusal || hadFault({ began, ended: accepted })
         ? []
         : [{ at, subject, text: `The program failed: ${failure}` }]
     },
@@ -55,4 +61,10 @@ export function checkService(history: History): readonly Finding[] {
     text: `It crashed: ${how}`,
   }))
   return [...actions, ...programs, ...crashes, ...(end ? missingMails(history) : [])]
+}
+
+function wasEdited(history: History, script: string, span: Span): boolean {
+  return eventsOf(history, 'value').some(
+    ({ key, began, at }) => key === script && overlap({ began, ended: at }, span),
+  )
 }
