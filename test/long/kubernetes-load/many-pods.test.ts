@@ -1,11 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { execa } from 'execa'
+import t, { type Test } from 'tap'
 import type { JobJson } from '../../../src/api/jobs/job-json.ts'
 import type { ApiUser, SessionResponse } from '../../fixtures/api.ts'
 import { untilJob } from '../../fixtures/jobs/jobs.ts'
 import { placePlainIde, ideState } from '../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../fixtures/until.ts'
+import type { KubernetesNamespace } from '../../fixtures/kubernetes/cluster.ts'
 import { startPodCluster } from '../../fixtures/kubernetes/pod-cluster.ts'
 
 const MANY = 100
@@ -14,6 +16,7 @@ const LIMIT = 20 * 60_000
 
 t.test(`${MANY} sessions and ${MANY} jobs start together, and a node is killed`, async (t) => {
   const { user, one, namespace, scripts } = await startPodCluster(t, { ides: placePlainIde })
+  const stopWatching = watchPods(t, namespace)
   const ran = join(scripts.directory, 'many')
   const script = await scripts.write('many.sh', `echo "$1" >>${ran}`)
   const numbers = Array.from({ length: MANY }, (_, at) => at)
@@ -60,13 +63,23 @@ t.test(`${MANY} sessions and ${MANY} jobs start together, and a node is killed`,
     t.equal((await scripts.pids(join(namespace.directory, 'ides', 'ide.mjs'))).length, MANY)
   })
 
-  // The pods of ended jobs are gone, but their Jobs have counted them.
-  const counters =
-    '{.items[*].status.active} {.items[*].status.succeeded} {.items[*].status.failed}'
-  const counts = await namespace.kubectl('get', 'jobs', `--output=jsonpath=${counters}`)
-  const pods = counts.split(' ').reduce((sum, count) => sum + Number(count), 0)
-  t.equal(pods, sessions.length + jobs.length, 'no pod is replaced')
+  t.equal((await stopWatching()).size, sessions.length + jobs.length, 'no pod is replaced')
 })
+
+/**
+ * Watches the pods of a namespace. The returned function ends the watch, and returns the names of all pods that have existed.
+ * The counters of Jobs would miss some, because a suspended Job does not count the pod that it deletes.
+ */
+function watchPods(t: Test, { name, kubernetes }: KubernetesNamespace) {
+  const args = [`--namespace=${name}`, 'get', 'pods', '--watch', '--output=name']
+  const watch = execa('kubectl', args, { env: kubernetes.environment, reject: false, lines: true })
+  const stop = async () => {
+    watch.kill()
+    return new Set((await watch).stdout)
+  }
+  t.teardown(stop)
+  return stop
+}
 
 /** Creates all at once, as clients should: again with the same key, if a busy server responds with 503. */
 function createAll<T>(
